@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use reqwest::Client;
 use serde_json::{Value, json};
 use triton_api::{CollectionId, rest::video::Visibility};
-use triton_records::{CollectionRecord, RecordKey};
+use triton_records::{CollectionRecord, EntriesRecord, RecordKey};
 use triton_testkit::WebService;
 
 use super::{
@@ -159,7 +159,11 @@ impl Installation {
             (key, record)
         });
         let records = collections(&ids, teacher).chain([(RecordKey::collection(internal.id).into(), json!(internal))]);
-        write_records(&mut web, records.chain(videos)).await?;
+        let videos: Vec<(RecordKey, Value)> = videos.collect();
+        let lent = videos.iter().filter(|(_, record)| record["loans"][0]["collection"] == json!(internal.id));
+        let order = lent.rev().filter_map(|(key, _)| key.video_id()).collect();
+        let entries = (RecordKey::entries(internal.id), json!(EntriesRecord { order, ..EntriesRecord::default() }));
+        write_records(&mut web, records.chain(videos).chain([entries])).await?;
         let cookies = [pupil, newcomer, teachers_cookie];
         Ok(Self { web, client: Client::new(), cookies, pupils_course: ids[PUPIL_GROUPS as usize] })
     }

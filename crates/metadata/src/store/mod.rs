@@ -223,6 +223,7 @@ fn migrator() -> Migrator {
         migration(15, "former audiences", include_str!("../../../../migrations/0015_former_audiences.sql")),
         migration(16, "former finders", include_str!("../../../../migrations/0016_former_finders.sql")),
         migration(17, "hand-in senders", include_str!("../../../../migrations/0017_hand_in_senders.sql")),
+        migration(18, "lent videos", include_str!("../../../../migrations/0018_lent_videos.sql")),
     ])
 }
 

@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use serde_json::{Value, json};
-use sqlx::SqliteConnection;
+use sqlx::{QueryBuilder, SqliteConnection};
 use triton_api::{UserId, rest::video::Visibility};
 use triton_records::{
     CollectionRecord, Enrolment, LoanRecord, RecordKey, VideoRecord, Within,
@@ -12,6 +12,9 @@ use triton_records::{
 
 use super::json_list;
 use crate::store::{During, StoreError};
+
+/// The columns of a video that the list of a collection reads. Both `videos` and `lent_videos` have them.
+pub(super) const ENTRY_COLUMNS: &str = "id, state, title_key, recorded_ms, duration_ms, is_unreleased, downloads_off, hand_in_link, listed_from_ms, listed_until_ms";
 
 /// The names of people and groups in the tables of shares.
 pub(super) fn principals<'a>(users: &'a [UserId], groups: &'a [String]) -> impl Iterator<Item = String> + 'a {
@@ -87,7 +90,17 @@ pub(in crate::store) async fn put_video(
             sqlx::query(insert).bind(row_id).bind(rows).execute(&mut *connection).await.during(OPERATION)?;
         }
     }
-    Ok(())
+    if video.loans.is_empty() { Ok(()) } else { copy_for_borrowers(connection, row_id).await }
+}
+
+/// The former copies have gone with the former rows of the loans.
+async fn copy_for_borrowers(connection: &mut SqliteConnection, row_id: i64) -> Result<(), StoreError> {
+    let mut query = QueryBuilder::new(format!(
+        "INSERT INTO lent_videos (collection, video, from_ms, {ENTRY_COLUMNS})
+         SELECT l.collection, l.video, l.from_ms, {ENTRY_COLUMNS}
+         FROM video_loans l JOIN videos v ON v.row_id = l.video WHERE l.video = "
+    ));
+    query.push_bind(row_id).build().execute(connection).await.during("listing a lent video").map(drop)
 }
 
 pub(in crate::store) async fn put_collection(

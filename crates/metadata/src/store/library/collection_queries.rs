@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Deserializer};
-use sqlx::{QueryBuilder, Row as _};
+use sqlx::{QueryBuilder, Row as _, Sqlite};
 use triton_api::{
     CollectionId, Language, LinkId, UserId, VideoId, clock,
     rest::{collection::CollectionOrder, video::Visibility},
@@ -16,6 +16,7 @@ use triton_records::{
 };
 
 use super::{
+    audience_rows::ENTRY_COLUMNS,
     ids, json_list,
     list_viewer::{Candidates, ListViewer},
 };
@@ -146,21 +147,7 @@ impl Store {
         entries: &EntriesRecord,
         listing: &EntryListing,
     ) -> Result<Vec<ListedVideo>, StoreError> {
-        let (id, now_ms) = (collection.id.to_string(), clock::now().as_millisecond());
-        // A collection can have 10,000 videos, so each column and each join counts.
-        let title = if collection.order == CollectionOrder::Title { "v.title_key" } else { "''" };
-        let mut query = QueryBuilder::new(format!(
-            "SELECT json_group_array(json_array(v.id, {title}, v.recorded_ms, v.duration_ms, v.is_unreleased, v.downloads_off,
-                                               entry.from_ms IS NOT NULL))
-             FROM (SELECT row_id, NULL AS from_ms, TRUE AS is_member FROM videos WHERE collection = "
-        ));
-        query.push_bind(id.clone()).push(" UNION ALL SELECT video, from_ms, TRUE FROM video_loans WHERE collection = ");
-        query.push_bind(id.clone()).push(" UNION ALL SELECT row_id, NULL, FALSE FROM json_each(");
-        query.push_bind(json_list(&entries.shortcuts)).push(
-            ") shortcut CROSS JOIN videos ON videos.id = shortcut.value
-               WHERE NOT EXISTS (SELECT 1 FROM video_loans l WHERE l.video = videos.row_id AND l.collection = ",
-        );
-        query.push_bind(id).push(")) entry CROSS JOIN videos v USING (row_id) WHERE v.state <> ").push_bind(DELETED);
+        let mut query = select_entries(collection, entries);
         if let Some(unreleased) = listing.unreleased {
             query.push(" AND +v.is_unreleased = ").push_bind(unreleased);
         }
@@ -168,16 +155,17 @@ impl Store {
             query.push(" AND +v.hand_in_link = ").push_bind(link.to_string());
         }
         if !listing.is_in_charge {
-            query.push(" AND ifnull(entry.from_ms, 0) <= ").push_bind(now_ms);
+            query.push(" AND ifnull(v.from_ms, 0) <= ").push_bind(clock::now().as_millisecond());
         }
-        query.push(" AND ((entry.is_member AND ");
+        query.push(" AND ((v.is_member AND ");
         let mut ways = Vec::from_iter(listing.link.map(|link| Principal::Guests(link).name()));
         // The guests of a link have not had the address.
         ways.extend(
             (collection.visibility == Visibility::Unlisted && ways.is_empty())
                 .then(|| holders_of_address(collection.id)),
         );
-        listing.viewer.push_is_available(&mut query, &ways).push(") OR (TRUE");
+        listing.viewer.push_is_available(&mut query, &ways);
+        query.push(") OR EXISTS (SELECT 1 FROM videos v WHERE v.row_id = entry");
         listing.viewer.restrict(&mut query, Candidates::Few);
         query.push("))");
         if !match_text(&mut query, listing.search.as_deref(), listing.tag.as_deref()) {
@@ -233,4 +221,26 @@ impl Store {
         let rows = query.bind(person.to_string()).fetch_all(&self.readers).await.during("looking for attendance")?;
         Ok(rows.iter().map(|row| RecordKey::from_stored(row.get(0))).collect())
     }
+}
+
+/// Begins a query over the videos at home in a collection, its loans and its shortcuts, as `v`. Subqueries with their own `v`
+/// find the row of the video in `entry`.
+fn select_entries(collection: &CollectionRecord, entries: &EntriesRecord) -> QueryBuilder<Sqlite> {
+    let id = collection.id.to_string();
+    // A collection can have 10,000 videos, so each column and each join counts.
+    let title = if collection.order == CollectionOrder::Title { "v.title_key" } else { "''" };
+    let recorded_ms = if collection.order == CollectionOrder::Date { "v.recorded_ms" } else { "0" };
+    let mut query = QueryBuilder::new(format!(
+        "SELECT json_group_array(json_array(v.id, {title}, {recorded_ms}, v.duration_ms, v.is_unreleased, v.downloads_off,
+                                           v.from_ms IS NOT NULL))
+         FROM (SELECT row_id, row_id AS entry, NULL AS from_ms, TRUE AS is_member, {ENTRY_COLUMNS} FROM videos WHERE collection = "
+    ));
+    query.push_bind(id.clone());
+    query.push(format_args!(" UNION ALL SELECT video, video, from_ms, TRUE, {ENTRY_COLUMNS} FROM lent_videos"));
+    query.push(" WHERE collection = ").push_bind(id.clone());
+    query.push(format_args!(" UNION ALL SELECT row_id, row_id, NULL, FALSE, {ENTRY_COLUMNS} FROM videos"));
+    query.push(" WHERE id IN (SELECT value FROM json_each(").push_bind(json_list(&entries.shortcuts));
+    query.push(")) AND NOT EXISTS (SELECT 1 FROM video_loans l WHERE l.video = videos.row_id AND l.collection = ");
+    query.push_bind(id).push(")) v WHERE +v.state <> ").push_bind(DELETED);
+    query
 }
