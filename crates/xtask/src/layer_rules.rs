@@ -1,6 +1,7 @@
 //! Tests that the modules of web-svc use each other as ARCHITECTURE.md describes.
 
 use std::{
+    collections::HashMap,
     fs,
     path::{Path, PathBuf},
 };
@@ -59,12 +60,21 @@ fn uploads_and_jobs_stay_apart() {
 }
 
 #[test]
-fn library_reaches_no_uploads_or_jobs_through_the_state() {
-    for (module, text) in modules().iter().filter(|(module, _)| layer(module) == layer(&["library".to_owned()])) {
-        let mut fields =
-            text.split("app.").skip(1).map(|rest| rest.split(|c: char| !c.is_alphabetic() && c != '_').next());
-        assert!(!fields.any(|field| matches!(field, Some("uploads" | "jobs"))), "{module:?}");
+fn no_layer_reads_the_state_of_a_higher_one() {
+    let owners = layers_of_fields();
+    assert_eq!(owners.get("live").map(|owner| LAYERS[*owner]), Some("ingest"), "the fields of the state are not found");
+    let mut wrong = Vec::new();
+    for (module, text) in modules() {
+        let Some(own) = layer(&module) else { continue };
+        // The formatter may break a line before the dot.
+        for rest in text.split("app").filter_map(|rest| rest.trim_start().strip_prefix('.')) {
+            if let Some(field) = words(rest).next().filter(|field| owners.get(*field).is_some_and(|owner| *owner > own))
+            {
+                wrong.push(format!("{} reads app.{field}", module.join("::")));
+            }
+        }
     }
+    assert!(wrong.is_empty(), "see the layers in ARCHITECTURE.md: {wrong:#?}");
 }
 
 #[test]
@@ -79,6 +89,23 @@ fn nested_relative_and_inline_paths_are_found() {
 fn layer(path: &[String]) -> Option<usize> {
     let name = if path.get(2).is_some_and(|name| name == "routes") { "routes" } else { path.first()? };
     LAYERS.iter().position(|layer| *layer == name)
+}
+
+/// The fields of the state whose types belong to a layer.
+fn layers_of_fields() -> HashMap<String, usize> {
+    let text = fs::read_to_string(source().join("app.rs")).unwrap();
+    let imports = used_paths(&[], &text);
+    let layer_of_type = |name| layer(imports.iter().find(|path| path.last().is_some_and(|last| last == name))?);
+    let declarations = text.lines().filter(|line| line.starts_with("    pub") && line.ends_with(','));
+    let fields = declarations.filter_map(|line| {
+        let (name, of_type) = line.split_once(": ")?;
+        Some((words(name).last()?.to_owned(), words(of_type).filter_map(layer_of_type).max()?))
+    });
+    fields.collect()
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|c: char| !c.is_alphanumeric() && c != '_')
 }
 
 fn source() -> PathBuf {

@@ -1,21 +1,15 @@
-//! Decides who may see and manage a stream, and shows it to them.
+//! Decides who may see and manage a stream.
 
 use axum::extract::FromRequestParts;
-use http::{HeaderMap, request::Parts, uri::Uri};
-use triton_accounts::{Action, Identity, finds, may, may_manage_stream};
-use triton_api::{
-    StreamId, clock,
-    rest::stream::{Stream, StreamKey},
-};
-use triton_http::{
-    ApiError,
-    public_url::{own_origin, page_address},
-};
+use http::request::Parts;
+use triton_accounts::{Action, Identity, may, may_manage_stream};
+use triton_api::StreamId;
+use triton_http::ApiError;
 use triton_metadata::store::{StoreError, Stored};
-use triton_records::{People, RecordKey, StreamRecord};
+use triton_records::{RecordKey, StreamRecord};
 
-use super::{path_id, visible_video, wait_for_record};
-use crate::{app::App, library::collections::people};
+use super::{path_id, wait_for_record};
+use crate::app::App;
 
 /// The stream in the path of a request, if the caller manages it.
 pub(crate) struct ManagedStream {
@@ -57,54 +51,4 @@ pub(crate) async fn find_managed(app: &App, caller: &Identity, id: StreamId) -> 
     }
     Err(caller
         .refusal("Only the owner of the stream and administrators may do this. An API token needs the scope `manage`."))
-}
-
-/// Converts a stream to its API type for a caller who may see it. `key` is a key that they have just created.
-pub(crate) async fn view(
-    app: &App,
-    caller: &Identity,
-    headers: &HeaderMap,
-    stream: &StreamRecord,
-    key: Option<StreamKey>,
-) -> Result<Stream, StoreError> {
-    let can_manage = may_manage_stream(caller, stream);
-    let home = app.store.home_of(&stream.as_video()).await?;
-    let video = match stream.video {
-        Some(id) => visible_video(app, caller, id).await?,
-        None => None,
-    };
-    // The broadcast may be in the trash.
-    let last = match stream.video.filter(|_| can_manage && stream.sender_stopped_at.is_some()) {
-        Some(id) => app.store.video(id).await?.map(|video| video.value),
-        None => None,
-    };
-    let ports = app.live.ports();
-    // An API token that may only upload gets a key, too, and needs the server for it.
-    let host = ports.host.or_else(|| own_host(app, headers)).filter(|_| can_manage || key.is_some());
-    let server = |scheme: &str, port: Option<u16>| Some(format!("{scheme}://{}:{}/live", host.as_ref()?, port?));
-    Ok(Stream {
-        id: stream.id,
-        title: stream.title.clone(),
-        visibility: stream.visibility,
-        shared_with: if can_manage { Some(people::names(app, People::of(&stream.access)).await?) } else { None },
-        collection: home.filter(|home| finds(caller, home)).map(|home| home.id),
-        owner: people::owner_name(app, caller, &stream.access).await?,
-        live_captions: stream.live_captions,
-        can_manage,
-        url: page_address(app.public_url.as_deref(), headers, &format!("/live/{}", stream.id)),
-        rtmp_url: server("rtmp", ports.rtmp),
-        rtmps_url: server("rtmps", ports.rtmps),
-        key,
-        is_live: video.as_ref().is_some_and(|video| video.is_on_air()),
-        video: video.map(|video| video.id),
-        closed_until: stream.closed_until(last.as_ref(), clock::now()).filter(|_| can_manage),
-        last_refusal: stream.last_refusal.clone().filter(|_| can_manage),
-        created_at: stream.created_at,
-    })
-}
-
-/// The host of the public URL, or the one that the client used.
-fn own_host(app: &App, headers: &HeaderMap) -> Option<String> {
-    let origin: Uri = own_origin(app.public_url.as_deref(), headers)?.parse().ok()?;
-    origin.host().map(str::to_owned)
 }

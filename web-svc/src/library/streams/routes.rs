@@ -3,24 +3,30 @@
 use std::cmp::Reverse;
 
 use axum::{Extension, extract::State, response::IntoResponse};
-use http::{HeaderMap, StatusCode, header::LOCATION};
-use triton_accounts::{Identity, Unaudited, may_manage_stream};
+use http::{HeaderMap, StatusCode, header::LOCATION, uri::Uri};
+use triton_accounts::{Identity, Unaudited, finds, may_manage_stream};
 use triton_api::{
-    Page, StreamId,
-    rest::stream::{NewStream, Stream, StreamPatch, StreamQuery, route},
+    Page, StreamId, clock,
+    rest::stream::{NewStream, Stream, StreamKey, StreamPatch, StreamQuery, route},
 };
 use triton_http::{
     ApiError,
+    public_url::{own_origin, page_address},
     request::extract::{Json, Path, Query},
     routes,
 };
-use triton_records::{RecordKey, StreamRecord};
+use triton_metadata::store::StoreError;
+use triton_records::{People, RecordKey, StreamRecord};
 use utoipa_axum::router::OpenApiRouter;
 
 use crate::{
     app::App,
     library::{
-        access::stream_access::{ManagedStream, find_visible, view},
+        access::{
+            stream_access::{ManagedStream, find_visible},
+            visible_video,
+        },
+        collections::people,
         streams,
     },
 };
@@ -209,4 +215,54 @@ async fn delete(
 ) -> Result<(StatusCode, Extension<Unaudited>), ApiError> {
     streams::delete(&app, &caller, stream.id).await?;
     Ok((StatusCode::NO_CONTENT, Extension(Unaudited)))
+}
+
+/// Converts a stream to its API type for a caller who may see it. `key` is a key that they have just created.
+async fn view(
+    app: &App,
+    caller: &Identity,
+    headers: &HeaderMap,
+    stream: &StreamRecord,
+    key: Option<StreamKey>,
+) -> Result<Stream, StoreError> {
+    let can_manage = may_manage_stream(caller, stream);
+    let home = app.store.home_of(&stream.as_video()).await?;
+    let video = match stream.video {
+        Some(id) => visible_video(app, caller, id).await?,
+        None => None,
+    };
+    // The broadcast may be in the trash.
+    let last = match stream.video.filter(|_| can_manage && stream.sender_stopped_at.is_some()) {
+        Some(id) => app.store.video(id).await?.map(|video| video.value),
+        None => None,
+    };
+    let ports = app.live.ports();
+    // An API token that may only upload gets a key, too, and needs the server for it.
+    let host = ports.host.or_else(|| own_host(app, headers)).filter(|_| can_manage || key.is_some());
+    let server = |scheme: &str, port: Option<u16>| Some(format!("{scheme}://{}:{}/live", host.as_ref()?, port?));
+    Ok(Stream {
+        id: stream.id,
+        title: stream.title.clone(),
+        visibility: stream.visibility,
+        shared_with: if can_manage { Some(people::names(app, People::of(&stream.access)).await?) } else { None },
+        collection: home.filter(|home| finds(caller, home)).map(|home| home.id),
+        owner: people::owner_name(app, caller, &stream.access).await?,
+        live_captions: stream.live_captions,
+        can_manage,
+        url: page_address(app.public_url.as_deref(), headers, &format!("/live/{}", stream.id)),
+        rtmp_url: server("rtmp", ports.rtmp),
+        rtmps_url: server("rtmps", ports.rtmps),
+        key,
+        is_live: video.as_ref().is_some_and(|video| video.is_on_air()),
+        video: video.map(|video| video.id),
+        closed_until: stream.closed_until(last.as_ref(), clock::now()).filter(|_| can_manage),
+        last_refusal: stream.last_refusal.clone().filter(|_| can_manage),
+        created_at: stream.created_at,
+    })
+}
+
+/// The host of the public URL, or the one that the client used.
+fn own_host(app: &App, headers: &HeaderMap) -> Option<String> {
+    let origin: Uri = own_origin(app.public_url.as_deref(), headers)?.parse().ok()?;
+    origin.host().map(str::to_owned)
 }
