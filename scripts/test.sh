@@ -11,6 +11,7 @@ readonly STAGES=(
   'check lint 480 beside'
   'check openapi 90 beside'
   'check clippy 1080'
+  'check examples 30'
   'test install 60'
   'test page 120 beside'
   'test build 870'
@@ -52,6 +53,9 @@ stage_clippy() {
   build_everything 2>&1 | tee "$TEST_REPORTS/cargo.log"
   ! grep -E '^warning: .* generated [0-9]+ warning' "$TEST_REPORTS/cargo.log" || fail "clippy has found something: see above"
 }
+
+# Some examples in comments show that wrong code does not compile. nextest cannot run them.
+stage_examples() { compile test --doc; }
 
 stage_install() { scripts/install.sh test; }
 
