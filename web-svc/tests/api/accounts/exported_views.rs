@@ -59,6 +59,9 @@ async fn export_has_feedback_with_its_replies_while_the_sender_can_read_it() {
     assert_eq!(counts().await, [1, 1, 1], "feedback needs no comments");
 
     people.owner.send(Method::PATCH, &video, json!({"collection": null}), 200).await;
+    assert_eq!(counts().await, [1, 1, 1], "feedback stays with its hand-in");
+
+    assert_eq!(people.owner.status(Method::DELETE, &video).await, 204);
     assert_eq!(counts().await, [0, 0, 1]);
 }
 

@@ -81,3 +81,13 @@ async fn only_feedback_outlives_its_collection() {
     assert_eq!(read(pupil, video, "").await, THREAD);
     assert_eq!(web.running().store().list::<Value>("comment/", 9).await.unwrap().len(), THREAD.len());
 }
+
+#[tokio::test]
+async fn answer_to_the_senders_own_question_is_feedback() {
+    let (School { web, people, editor, pupil, course, .. }, video) = &hand_in_with_feedback().await;
+    let question = write(pupil, video, json!({"text": "Is it long enough?"}), 201).await;
+    write(editor, video, json!({"text": "It is", "reply_to": question}), 201).await;
+    assert_eq!(people.owner.status(Method::DELETE, &collection(course, "")).await, 204);
+    web.round(Work::CommentSweep).await;
+    assert!(read(pupil, video, "").await.iter().any(|text| text == "It is"));
+}

@@ -7,16 +7,20 @@ use triton_records::{DiscussionId, RecordKey};
 use super::OUTLIVES_AUTHOR;
 use crate::store::{During, Store, StoreError};
 
+/// The sender of a hand-in, if the thread `c` of the discussion `d` is for their feedback. They may have begun it themselves.
+const GETS_FEEDBACK: &str = "coalesce(c.sender, (
+    SELECT hand_in_sender FROM videos WHERE id = d.video AND hand_in_sender = c.author AND c.is_private))";
+
 impl Store {
     /// The discussions whose video or collection no longer exists. Feedback outlives the collection while its sender can read it.
     pub async fn lost_discussions(&self) -> Result<Vec<DiscussionId>, StoreError> {
-        let query = sqlx::query(
+        let query = sqlx::query(AssertSqlSafe(format!(
             "SELECT video, collection FROM discussions d
              WHERE NOT EXISTS (SELECT 1 FROM records WHERE key = 'video/' || d.video)
                 OR (collection <> '' AND NOT EXISTS (SELECT 1 FROM records WHERE key = 'collection/' || d.collection)
-                    AND NOT EXISTS (SELECT 1 FROM comments c CROSS JOIN records u ON u.key = 'user/' || c.sender
+                    AND NOT EXISTS (SELECT 1 FROM comments c CROSS JOIN records u ON u.key = 'user/' || {GETS_FEEDBACK}
                                     WHERE c.discussion = d.row_id))",
-        );
+        )));
         let rows = query.fetch_all(&self.readers).await.during("looking for lost discussions")?;
         Ok(rows.iter().filter_map(super::thread_queries::discussion_in).collect())
     }
@@ -57,7 +61,7 @@ impl Store {
              UNION
              SELECT 'comment/' || c.id FROM discussions d CROSS JOIN comments c ON c.discussion = d.row_id
              WHERE d.collection <> '' AND NOT EXISTS (SELECT 1 FROM records WHERE key = 'collection/' || d.collection)
-                 AND c.thread IS NULL AND c.sender IS NULL
+                 AND c.thread IS NULL AND {GETS_FEEDBACK} IS NULL
              UNION
              SELECT 'comment/' || id FROM comments c
              WHERE thread IS NOT NULL AND NOT EXISTS (SELECT 1 FROM records WHERE key = 'comment/' || c.thread)

@@ -195,7 +195,8 @@ impl ThreadReader<'_> {
         if self.gets_feedback {
             push_video(query, self.discussion.video_id);
             query.push(" AND (c.sender = ").push_bind(self.person.to_string());
-            push_discussion(query.push(" OR "), self.discussion);
+            query.push(" OR (c.is_private AND c.author = ").push_bind(self.person.to_string());
+            push_discussion(query.push(") OR "), self.discussion);
             query.push(")");
         } else {
             push_discussion(query.push(" AND "), self.discussion);
