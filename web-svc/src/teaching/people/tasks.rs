@@ -45,7 +45,9 @@ pub(super) fn run(app: &App, caller: &Identity, task: Task) -> BoxFuture<'static
 /// Returns true if the person may still have videos that were meant for an heir.
 pub(super) async fn has_stopped_handover(app: &App, person: UserId) -> Result<bool, StoreError> {
     let stopped = app.store.get::<TaskRecord>(&RecordKey::stopped_task(person)).await?;
-    Ok(stopped.is_some_and(|stopped| matches!(stopped.value.task, Task::Handover { .. })))
+    Ok(stopped.is_some_and(
+        |stopped| matches!(stopped.value.task, Task::Handover { handover, .. } if handover.owner.is_some()),
+    ))
 }
 
 async fn run_in_order(app: App, caller: Identity, task: Task) -> Result<(), ApiError> {
@@ -90,7 +92,7 @@ async fn finish(app: &App, caller: &Identity, mark: HeldMark<'_>) -> Result<(), 
     let mut change = Change::new();
     match (&result, task.leaver()) {
         (Err(error), _) if is_outage(error) => return result,
-        (Ok(()), Some(person)) if replaces_stopped(task) => {
+        (Ok(()), Some(person)) if replaces_stopped(app, person, task).await? => {
             change = change.delete(RecordKey::stopped_task(person), Expect::Anything);
         }
         (Err(error), Some(person)) if has_work_left(app, task).await? && !has_stopped_handover(app, person).await? => {
@@ -122,6 +124,7 @@ async fn work(app: &App, caller: &Identity, task: &Task) -> Result<(), ApiError>
 async fn resume(app: &App, mark: HeldMark<'_>) -> Result<(), ApiError> {
     let TaskRecord { task, by, .. } = &mark.record;
     if !has_work_left(app, task).await? {
+        tracing::info!(?task, "an interrupted task ends: its person is gone, or their account is not disabled");
         return mark.end(Change::new()).await;
     }
     tracing::info!(?task, "an interrupted task continues");
@@ -141,9 +144,11 @@ async fn has_work_left(app: &App, task: &Task) -> Result<bool, StoreError> {
     Ok(app.accounts.user(person).await?.is_some_and(|user| user.disabled || !is_removal))
 }
 
-/// A handover of links alone leaves the videos with the person.
-fn replaces_stopped(task: &Task) -> bool {
-    !matches!(task, Task::Handover { handover, .. } if handover.owner.is_none())
+/// A handover of links alone leaves the videos with the person, so it only makes up for another one of its kind.
+async fn replaces_stopped(app: &App, person: UserId, task: &Task) -> Result<bool, StoreError> {
+    let is_for_links = |task: &Task| matches!(task, Task::Handover { handover, .. } if handover.owner.is_none());
+    let stopped = app.store.get::<TaskRecord>(&RecordKey::stopped_task(person)).await?;
+    Ok(!is_for_links(task) || stopped.is_some_and(|stopped| is_for_links(&stopped.value.task)))
 }
 
 fn is_outage(error: &ApiError) -> bool {
@@ -189,7 +194,10 @@ async fn round(app: &App) -> Result<(), ApiError> {
     for queue in queues {
         while let Some(first) = in_order(app, &queue).await?.into_iter().next() {
             let Some(mark) = HeldMark::take_over(app, first, WAIT_MAX).await? else { break };
-            resume(app, mark).await?;
+            if let Err(error) = resume(app, mark).await {
+                tracing::warn!(queue, ?error, "cannot finish an interrupted task; a later round tries again");
+                break;
+            }
         }
     }
     Ok(())

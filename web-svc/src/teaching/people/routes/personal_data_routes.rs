@@ -91,8 +91,8 @@ pub(super) async fn export(
 
 /// Remove a person, with more of their data.
 ///
-/// This deletes the person like `DELETE /api/v1/users/{id}`, after the steps that you choose. If the request is
-/// interrupted, the account is disabled, and the service finishes the removal by itself. An unfinished handover comes first.
+/// This deletes the person like `DELETE /api/v1/users/{id}`, after the steps that you choose. An unfinished handover comes
+/// first. Then the account is disabled, and from there on the service finishes the removal even after a crash.
 #[utoipa::path(
     post, path = route::REMOVAL, tag = "accounts", operation_id = "removeUser",
     params(("id" = UserId, Path, description = "The id of the person.")), request_body = Removal,
