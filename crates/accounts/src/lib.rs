@@ -36,8 +36,8 @@ pub use passwords::login_limits::Guesser;
 pub use people::spreadsheets::cell_text::write as text_cell;
 pub use permission::{
     admitted::{Admitted, Lent, Watchable, who_can_watch},
-    finds, gets_feedback, is_in_charge_of, is_sender, is_visible, list_viewer, may, may_borrowed, may_collection,
-    may_discuss, may_download, may_find, may_know_id, may_lend, may_manage_stream, may_upload_into,
+    finds, gets_feedback, is_in_charge_of, is_visible, list_viewer, may, may_borrowed, may_collection, may_discuss,
+    may_download, may_find, may_know_id, may_lend, may_manage_stream, may_upload_into,
     playing::reason_to_play,
     reaches_further, watching_ends_at,
 };

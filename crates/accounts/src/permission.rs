@@ -26,7 +26,7 @@ use triton_api::{
 use triton_metadata::store::{Learning, ListViewer};
 use triton_records::{
     CollectionRecord, People, StreamRecord, VideoRecord, Within,
-    audience::{self, Action, Admission, Memberships, Principal, Use, Via},
+    audience::{self, Action, Admission, Memberships, Use, Via},
 };
 
 use self::callers::permits;
@@ -54,13 +54,6 @@ pub fn watching_ends_at(identity: &Identity, video: &VideoRecord, within: Within
 /// Returns true if the loan to this collection lets `identity` watch the video, whatever other rights they have.
 pub fn may_borrowed(identity: &Identity, video: &VideoRecord, borrower: &CollectionRecord) -> bool {
     admits_borrowed(identity, video, borrower, |_| true)
-}
-
-/// Returns true if `identity` may watch the video because they have handed it in.
-pub fn is_sender(identity: &Identity, video: &VideoRecord) -> bool {
-    let mut senders =
-        audience::of_video(video, Within::default()).filter(|one| matches!(one.who, Principal::Sender(_)));
-    senders.any(|one| one.holds_at(clock::now()) && callers::admits(&one, identity, Action::Watch))
 }
 
 /// Returns true if `identity` has handed in the video, and so reads its feedback. This outlasts their right to watch it.

@@ -16,7 +16,8 @@ use super::{
     Principal, Use,
     admission::{EVERYBODY, PEOPLE},
     for_use,
-    keepers::{ADDRESS_PREFIX, name_of},
+    keepers::{ADDRESS_PREFIX, holders_of_address, name_of},
+    of_collection,
 };
 use crate::{Event, VideoRecord, Within};
 
@@ -90,7 +91,11 @@ impl VideoRecord {
     pub(crate) fn files_expected_after(&self, event: &Event<'_>) -> Option<Vec<VideoId>> {
         let mut uploads = self.expected_files.clone()?;
         match event {
-            Event::Replaced(file) => uploads.retain(|expected| Some(*expected) != file.upload),
+            Event::Replaced(file) => {
+                // Earlier uploads were probably abandoned, and nobody should wait until they expire.
+                let arrived = uploads.iter().position(|expected| Some(*expected) == file.upload);
+                uploads.drain(..arrived.map_or(0, |at| at + 1));
+            }
             Event::ReplacementCancelled | Event::BroughtBack(_) => {}
             _ => return Some(uploads),
         }
@@ -109,7 +114,8 @@ impl VideoRecord {
             let now = clock::now();
             let former = known.unwrap_or_else(|| FormerAudience::everybody(now));
             // The first step also catches a loss that an older process or a simultaneous change has not noted.
-            let former = former.narrowed_to(before, former_collections, now);
+            let mut former = former.narrowed_to(before, former_collections, now);
+            former.forget_spread_addresses(former_collections, collections);
             self.former_audience = Some(former.narrowed_to(self, collections, now));
         }
     }
@@ -134,6 +140,18 @@ impl FormerAudience {
         }
         self.new_names.remove(&new);
         self.new_names.insert(old, new);
+    }
+
+    /// New viewers and editors of an unlisted collection learn its address, which then proves no earlier right.
+    fn forget_spread_addresses(&mut self, before: Within<'_>, after: Within<'_>) {
+        let Some(finders) = &mut self.finders else { return };
+        for collection in after.all() {
+            let Some(former) = before.all().find(|former| former.id == collection.id) else { continue };
+            let is_new = |who| of_collection(former).all(|known| known.who != who);
+            if former != collection && of_collection(collection).any(|one| is_new(one.who)) {
+                finders.remove(&holders_of_address(collection.id));
+            }
+        }
     }
 
     fn everybody(since: Timestamp) -> Self {
@@ -210,4 +228,19 @@ fn holders(kept: Use, video: &VideoRecord, within: Within<'_>, now: Timestamp) -
 fn covering(name: &str) -> impl Iterator<Item = &str> {
     let has_accounts = ["u:", "g:", "l:", "t:"].iter().any(|prefix| name.starts_with(prefix));
     [EVERYBODY, name].into_iter().chain(has_accounts.then_some(PEOPLE))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Original;
+
+    #[test]
+    fn arrived_file_ends_the_wait_for_earlier_uploads_only() {
+        let mut video = VideoRecord::uploading(VideoId::generate(), None, "a.mp4");
+        let [abandoned, arrived, later] = [(); 3].map(|()| VideoId::generate());
+        video.expected_files = Some(vec![abandoned, arrived, later]);
+        let event = Event::Replaced(Original { upload: Some(arrived), ..video.original.clone() });
+        assert_eq!(video.files_expected_after(&event), Some(vec![later]));
+    }
 }

@@ -139,12 +139,8 @@ fn viewers<'a>(
     let groups = access.groups.iter().map(|group| Principal::Group(group));
     let people = access.users.iter().copied().map(Principal::Person);
     let watches = move |who| {
-        let finds = match who {
-            // The address of a collection leads to its videos.
-            Principal::AnyoneWithAddress => via != Via::Own,
-            Principal::Group(_) | Principal::Person(_) => visibility != Visibility::Unlisted,
-            _ => true,
-        };
+        // Only its links lead to an unlisted video. An unlisted collection lists its videos, and announces them.
+        let finds = via != Via::Own || visibility != Visibility::Unlisted || matches!(who, Principal::Guests(_));
         Admission { finds, ..Admission::new(who, via, Action::Watch) }
     };
     let links = links.iter().filter(|link| link.ended_at.is_none());

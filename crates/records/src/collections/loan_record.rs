@@ -93,6 +93,10 @@ impl<'a> Within<'a> {
         Self { home: Some(collection), ..Self::loan_to(collection) }
     }
 
+    pub(crate) fn all(self) -> impl Iterator<Item = &'a CollectionRecord> {
+        self.home.into_iter().chain(self.borrowers)
+    }
+
     /// Only one loan.
     pub fn loan_to(borrower: &'a CollectionRecord) -> Self {
         Self { home: None, borrowers: std::slice::from_ref(borrower) }

@@ -169,3 +169,15 @@ async fn failed_upload_for_which_nobody_waited_leaves_no_trace() {
     school.edit(&video, json!({"collection": school.course})).await;
     assert!(watches(&school.pupil, &video).await);
 }
+
+#[tokio::test]
+async fn new_viewers_of_an_unlisted_course_do_not_find_its_video() {
+    let school = School::start(NO_ENCODING).await;
+    let video = school.lecture("Mitosis").await;
+    let list = collection(&school.course, "/videos");
+    school.edit_course(json!({"visibility": "unlisted"})).await;
+    cut(&school, &video).await;
+    school.edit_course(json!({"shared_with": {"groups": ["7b"], "users": ["viewer"]}})).await;
+    assert!(titles(&school.people.viewer.json(&list).await).is_empty());
+    assert_eq!(titles(&school.pupil.json(&list).await), ["Mitosis"]);
+}

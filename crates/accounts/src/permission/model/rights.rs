@@ -12,7 +12,7 @@ use triton_records::{
 };
 
 use super::world::{Caller, World, signed_in};
-use crate::{Identity, is_sender, may, may_download, may_find, records::UserRecord};
+use crate::{Identity, may, may_download, may_find, records::UserRecord};
 
 /// A caller's use of a video. For finding, they may have the address of one unlisted collection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -85,8 +85,6 @@ impl World {
             for one in known.home.iter_mut().chain(&mut known.borrowers) {
                 if one.visibility == Visibility::Unlisted && Some(one.id) != address {
                     one.visibility = Visibility::Private;
-                    one.access.users.clear();
-                    one.access.groups.clear();
                 }
             }
             if is_guest || may_find(identity, video, &known) {
@@ -99,8 +97,7 @@ impl World {
     fn is_exempt(&self, caller: Caller, video: &VideoRecord) -> bool {
         let identity = self.identity(caller);
         may(&identity, Action::Manage, video, &self.collections_of(video))
-            || identity.user_id().is_some_and(|id| video.access.owner == Some(id))
-            || is_sender(&identity, video)
+            || identity.user_id().is_some_and(|id| [video.access.owner, video.watching_sender()].contains(&Some(id)))
     }
 }
 
