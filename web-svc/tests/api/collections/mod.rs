@@ -9,10 +9,9 @@ mod later_audiences;
 mod links;
 pub(crate) mod loans;
 mod many_videos;
-mod notices;
+pub(crate) mod notices;
 pub(crate) mod pending_edits;
 mod podcasts;
-mod unbroken_rights;
 pub(crate) mod ways_to_watch;
 
 use std::{
@@ -44,7 +43,7 @@ pub(crate) struct School {
 }
 
 impl School {
-    async fn start(args: &[&str]) -> Self {
+    pub(crate) async fn start(args: &[&str]) -> Self {
         Self::at(TestApp::start(args).await).await
     }
 
@@ -64,11 +63,11 @@ impl School {
         self.web.video().of(&self.people.owner).title(title).within(&self.course).create().await
     }
 
-    async fn edit_course(&self, patch: Value) {
+    pub(crate) async fn edit_course(&self, patch: Value) {
         self.people.owner.send(Method::PATCH, &collection(&self.course, ""), patch, 200).await;
     }
 
-    async fn edit(&self, video: &str, patch: Value) -> Value {
+    pub(crate) async fn edit(&self, video: &str, patch: Value) -> Value {
         self.people.owner.send(Method::PATCH, &format!("{VIDEOS}/{video}"), patch, 200).await
     }
 
@@ -86,11 +85,11 @@ fn id(value: &Value) -> String {
     value["id"].as_str().unwrap_or_else(|| panic!("{value}")).to_owned()
 }
 
-fn token(link: &Value) -> String {
+pub(crate) fn token(link: &Value) -> String {
     link["url"].as_str().unwrap().rsplit('/').next().unwrap().to_owned()
 }
 
-fn titles(page: &Value) -> Vec<&str> {
+pub(crate) fn titles(page: &Value) -> Vec<&str> {
     page["items"].as_array().unwrap().iter().map(|item| item["title"].as_str().unwrap()).collect()
 }
 

@@ -17,13 +17,13 @@ use crate::{NO_ENCODING, READY_DEADLINE, support::callers::Caller};
 
 const NOTICES: &str = "/api/v1/notifications";
 
-pub(super) async fn unread(who: &Caller) -> Vec<String> {
+pub(crate) async fn unread(who: &Caller) -> Vec<String> {
     let list = who.json(&format!("{NOTICES}?unread=true")).await;
     let notices = list["items"].as_array().unwrap().iter().filter(|notice| notice["kind"] != "warning");
     notices.map(|notice| notice["text"].as_str().unwrap().to_owned()).collect()
 }
 
-pub(super) async fn read(who: &Caller) {
+pub(crate) async fn read(who: &Caller) {
     who.send(Method::POST, &format!("{NOTICES}/read"), json!({}), 204).await;
 }
 

@@ -19,11 +19,11 @@ pub(crate) async fn cut(school: &School, video: &str) {
     request.send().await.unwrap().error_for_status().unwrap();
 }
 
-pub(super) async fn watches(who: &Caller, video: &str) -> bool {
+pub(crate) async fn watches(who: &Caller, video: &str) -> bool {
     who.get(&format!("{VIDEOS}/{video}")).await.0 == 200
 }
 
-pub(super) async fn notices_of(school: &School, video: &str) -> Vec<Value> {
+pub(crate) async fn notices_of(school: &School, video: &str) -> Vec<Value> {
     let shown = school.people.owner.json(&format!("{VIDEOS}/{video}")).await;
     shown["notices"].as_array().unwrap().iter().map(|notice| notice["kind"].clone()).collect()
 }

@@ -3,14 +3,14 @@
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use super::{
-    School, VIDEOS, collection,
-    notices::{read, unread},
-    pending_edits::{cut, notices_of, watches},
-    titles, token,
-};
 use crate::{
     NO_ENCODING,
+    api::collections::{
+        School, VIDEOS, collection,
+        notices::{read, unread},
+        pending_edits::{cut, notices_of, watches},
+        titles, token,
+    },
     support::{sized_clip::clip, tus_client::metadata},
 };
 
