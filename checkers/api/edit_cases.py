@@ -36,6 +36,8 @@ def existing(operation: str) -> dict[str, str | int] | None:
 
 def complete(operation: str, case, kwargs: dict) -> None:
     """Replaces values that depend on the video."""
+    if "generation" in case.query:
+        case.query["generation"] = 1
     match operation:
         case "putCuts":
             case.body["keep"] = [{"start_ms": 200, "end_ms": 800}]

@@ -120,9 +120,9 @@ it('a cancelled form keeps nothing', () => {
 
 it('the chapters of another file replace only a description that nobody has typed in', () => {
   const form = open();
-  form.followDescription('0:00 Waves');
+  form.followDescription({ description: '0:00 Waves' } as Video);
   expect([form.description, form.isUnsaved]).toEqual(['0:00 Waves', false]);
   form.description = 'Mine';
-  form.followDescription('0:00 Tides');
+  form.followDescription({ description: '0:00 Tides' } as Video);
   expect(form.description).toBe('Mine');
 });
