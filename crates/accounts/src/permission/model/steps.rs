@@ -29,6 +29,7 @@ type Step = (&'static str, u32, fn(&mut World));
 const STEPS: &[Step] = &[
     ("share a video", 3, World::share_video),
     ("share a collection", 4, World::share_collection),
+    ("withdraw a collection for a moment", 2, World::withdraw_collection),
     ("choose editors", 2, World::choose_editors),
     ("make or end a link", 2, World::change_link),
     ("switch downloads", 2, World::switch_downloads),
@@ -68,6 +69,14 @@ impl World {
         self.edit_collection(at, |one| {
             (one.visibility, one.access.users, one.access.groups) = (visibility, users, groups);
         });
+    }
+
+    /// No video is written between the two commits, so only the collection can tell its pending edits of the break.
+    fn withdraw_collection(&mut self) {
+        let at = self.any_collection();
+        let end = self.collections[at].available_until;
+        self.edit_collection(at, |collection| collection.available_until = Some(clock::now()));
+        self.edit_collection(at, |collection| collection.available_until = end);
     }
 
     fn choose_editors(&mut self) {
