@@ -60,7 +60,7 @@ function addressOf(server) {
 function dropSavedPositions() {
   const send = window.fetch;
   window.fetch = (request, init) => {
-    const isPosition = String(request.url ?? request).endsWith('/position');
+    const isPosition = /\/position(\?|$)/.test(request.url ?? request);
     return isPosition ? Promise.resolve(new Response(null, { status: 204 })) : send(request, init);
   };
 }

@@ -130,7 +130,7 @@ async function watch({ session, launch }, custom) {
 }
 
 async function continueWatching({ session, page }, frame) {
-  const accepted = (end) => page.waitForResponse((answer) => answer.url().endsWith(end) && answer.ok());
+  const accepted = (end) => page.waitForResponse((answer) => new URL(answer.url()).pathname.endsWith(end) && answer.ok());
   await Promise.all([accepted('/grade'), accepted('/position'), pauseAfter(frame, 12), playFrom(frame, 8)]);
   await expect(frame.getByText(/^[1-9]\d % has counted/)).toBeVisible();
   await expect(frame.getByRole('switch')).toHaveCount(0);
