@@ -8,12 +8,22 @@ export function readChoice(key: string): string | null {
   }
 }
 
-/** Null forgets the choice. */
-export function saveChoice(key: string, value: string | null): void {
+/** Null forgets the choice. Returns false if the browser refuses, or has no room. */
+export function saveChoice(key: string, value: string | null): boolean {
   try {
     if (value === null) localStorage.removeItem(key);
     else localStorage.setItem(key, value);
+    return true;
   } catch {
     // The choice then lasts until the page is closed.
+    return false;
+  }
+}
+
+export function choiceKeys(prefix: string): string[] {
+  try {
+    return Object.keys(localStorage).filter((key) => key.startsWith(prefix));
+  } catch {
+    return [];
   }
 }

@@ -1,6 +1,6 @@
 /** Remembers unfinished uploads in the browser, so that they can continue after a reload or a crash. */
 
-import { readChoice, saveChoice } from '../../lib/storage';
+import { choiceKeys, readChoice, saveChoice } from '../../lib/storage';
 
 export interface UnfinishedUpload {
   id: string;
@@ -24,16 +24,8 @@ export function forgetUpload(id: string): void {
 
 /** The uploads that this person has begun, oldest first, because ids begin with the time. */
 export function listUploads(person: string | null): UnfinishedUpload[] {
-  const uploads = keys().flatMap((key) => parse(readChoice(key)));
+  const uploads = choiceKeys(PREFIX).flatMap((key) => parse(readChoice(key)));
   return uploads.filter((upload) => upload.person === person).sort((a, b) => (a.id < b.id ? -1 : 1));
-}
-
-function keys(): string[] {
-  try {
-    return Object.keys(localStorage).filter((key) => key.startsWith(PREFIX));
-  } catch {
-    return [];
-  }
 }
 
 function parse(text: string | null): UnfinishedUpload[] {
