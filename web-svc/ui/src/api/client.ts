@@ -6,9 +6,12 @@ import { whileBusy } from './overload';
 import { noAnswer, parseProblem, RequestFailed } from './problem';
 import type { components, paths } from './schema';
 import { generationOf, textsOf, type Caption, type TextKind, type Video, type VideoPage, type VideoPatch } from './video';
+import { connection } from './offline/connection.svelte';
 
 /** Metadata requests are small: one that takes longer than this counts as unanswered. */
 const TIMEOUT_MS = 20_000;
+/** A proxy sends these while it cannot reach the server. */
+const GATEWAY_STATUSES = [502, 504];
 
 export type VideoQuery = NonNullable<paths['/api/v1/videos']['get']['parameters']['query']>;
 
@@ -233,8 +236,11 @@ async function requestOnce(url: string | Request, init: RequestInit, timeout_ms:
   try {
     response = await fetch(url, { ...init, ...launchCredentials(url, init), signal: stop.signal });
   } catch (error) {
-    throw isAborted(error) ? error : noAnswer();
+    if (isAborted(error)) throw error;
+    void connection.check();
+    throw noAnswer();
   }
+  if (GATEWAY_STATUSES.includes(response.status)) void connection.check();
   if (response.status === 401) onSignedOut();
   if (response.ok) return response;
   const body = await response.text();

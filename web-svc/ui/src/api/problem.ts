@@ -54,10 +54,14 @@ export function parseProblem(status: number, contentType: string | null, body: s
   }
 }
 
+function isOffline(): boolean {
+  return globalThis.navigator?.onLine === false;
+}
+
 export function noAnswer(): RequestFailed {
   return new RequestFailed({
     type: 'about:blank',
-    title: m.errors_no_answer(),
+    title: isOffline() ? m.errors_offline() : m.errors_no_answer(),
     status: 0,
     detail: m.errors_no_connection(),
   });
@@ -98,6 +102,9 @@ export function explain(error: unknown): Explanation {
     const why = isReadable && detail && detail !== title ? detail : null;
     return { what, why, todo: adviceFor(status, type), reference: instance ?? null };
   }
+  // The time limit of a request also covers its body, which the caller reads.
+  const isTimeout = error instanceof DOMException && error.name === 'TimeoutError';
+  if (isTimeout || (error instanceof TypeError && isOffline())) return explain(noAnswer());
   const why = error instanceof Error ? error.message : String(error);
   return { what: m.errors_page(), why, todo: m.errors_do_reload_page(), reference: null };
 }

@@ -17,9 +17,12 @@ export async function loadOrExplain<Code>(load: () => Promise<Code>): Promise<Co
   }
 }
 
+const PROBE_TIMEOUT_MS = 15_000;
+
+/** A proxy may refuse this path. Without the server behind it, it answers 502 or more. */
 export async function isReachable(): Promise<boolean> {
-  return fetch('/healthz').then(
-    ({ ok }) => ok,
+  return fetch('/healthz', { signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) }).then(
+    ({ status }) => status < 500,
     () => false,
   );
 }

@@ -184,24 +184,22 @@ test('a server that is out of reach is named as the cause', async ({ session }) 
     await expect(history).toBeVisible();
   });
 
-  await test.step('a list loads at the next try', async () => {
+  await test.step('a list loads by itself', async () => {
     await page.route(VIDEO_LIST, (route) => route.abort());
     await session.visit('/');
     await expect(page.getByRole('alert')).toContainText('The server did not answer');
     await session.picture('library-no-answer');
     await page.unrouteAll();
-    await page.getByRole('button', { name: 'Try again' }).click();
     await expect(page.getByText(EMPTY_HOME)).toBeVisible();
     await expect(page.getByRole('alert')).toHaveCount(0);
   });
 
-  await test.step('the code of a page loads at the next click', async () => {
+  await test.step('the code of a page loads by itself', async () => {
     await page.route(/\/assets\/|\/healthz$/, (route) => route.abort());
     const link = page.getByRole('link', { name: 'History' });
     await link.click();
-    await expect(page.getByText('The server did not answer')).toBeVisible();
+    await expect(page.getByText('The server is out of reach')).toBeVisible();
     await page.unrouteAll();
-    await link.click();
     await expect(history).toBeVisible();
   });
 });

@@ -1,16 +1,16 @@
 <script lang="ts">
-  import { Layers, Lock, RotateCw } from 'lucide';
+  import { Layers, Lock } from 'lucide';
   import { untrack } from 'svelte';
   import Assignments from '../../library/assignments/Assignments.svelte';
   import OpenAssignments from '../../library/assignments/OpenAssignments.svelte';
   import SkeletonCards from '../../video/cards/SkeletonCards.svelte';
   import QuestionList from '../../library/comments/QuestionList.svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
-  import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { navigation } from '../../lib/routing/navigation.svelte';
   import { loginPath, type DeskTab } from '../../lib/routing/route';
   import { session } from '../../api/session.svelte';
+  import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import { pageTitle } from '../../components/branding/site.svelte';
   import PeopleTab from '../../library/statistics/attendance/PeopleTab.svelte';
@@ -68,9 +68,7 @@
   </EmptyState>
 {:else if page.error && !collection}
   <Notice error={page.error}>
-    <button class="button" type="button" onclick={() => void page.load()}>
-      <Icon icon={RotateCw} />{m.shell_try_again()}
-    </button>
+    <TryAgain onLoad={() => void page.load()} />
   </Notice>
 {:else if !collection || !videos}
   <div class="skeleton thumb waiting"></div>

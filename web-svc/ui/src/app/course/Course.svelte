@@ -1,19 +1,17 @@
 <!-- Loads a launch, and then shows the ordinary pages in the frame of its course. -->
 <script lang="ts">
-  import { RotateCw } from 'lucide';
   import { onMount } from 'svelte';
   import { whenSignedOut } from '../../api/client';
   import { getCollection } from '../../api/library/collections';
   import { getLaunch } from '../../api/site/lti';
   import App from '../shell/App.svelte';
-  import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
   import { language } from '../../lib/language.svelte';
   import { launch } from '../../lib/routing/launch';
   import { navigation } from '../../lib/routing/navigation.svelte';
   import { collectionPath, watchPath } from '../../lib/routing/route';
-  import { m } from '../../paraglide/messages';
+  import TryAgain from '../../components/feedback/TryAgain.svelte';
   import Ended from '../../site/lti/Ended.svelte';
   import { coursePages } from './course-pages';
   import CourseFrame from './CourseFrame.svelte';
@@ -58,7 +56,7 @@
       <Ended />
     {:else if loading.error}
       <Notice error={loading.error}>
-        <button class="button" type="button" onclick={() => void loading.run(load)}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+        <TryAgain onLoad={() => void loading.run(load)} />
       </Notice>
     {/if}
   </main>

@@ -1,6 +1,6 @@
 <!-- The watch page in a course, which may count for the gradebook. -->
 <script lang="ts">
-  import { Play, RotateCw, VideoOff } from 'lucide';
+  import { Play, VideoOff } from 'lucide';
   import { onMount, untrack, type ComponentProps } from 'svelte';
   import { RequestFailed } from '../../api/problem';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
@@ -8,6 +8,7 @@
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
   import { inCourse } from '../../lib/routing/launch';
+  import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import type { PlayerState } from '../../video/player/player-state.svelte';
   import Watch from '../watch/Watch.svelte';
@@ -62,7 +63,7 @@
   />
 {:else if loading.error}
   <Notice error={loading.error}>
-    <button class="button" type="button" onclick={() => void loading.run(load)}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+    <TryAgain onLoad={() => void loading.run(load)} />
   </Notice>
 {/if}
 

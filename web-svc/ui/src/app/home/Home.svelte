@@ -1,15 +1,15 @@
 <script lang="ts">
-  import { History, RotateCw } from 'lucide';
+  import { History } from 'lucide';
   import { untrack } from 'svelte';
   import type { SeenVideo } from '../../api/library/watching';
   import SkeletonCards from '../../video/cards/SkeletonCards.svelte';
   import { videoEntries, type CardList } from '../../library/actions/video-actions';
   import VideoCard from '../../video/cards/VideoCard.svelte';
-  import Icon from '../../components/Icon.svelte';
   import type { MenuEntry } from '../../components/menu/Menu.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { navigation } from '../../lib/routing/navigation.svelte';
   import { session } from '../../api/session.svelte';
+  import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import { site } from '../../components/branding/site.svelte';
   import CardRow from '../../video/cards/CardRow.svelte';
@@ -79,7 +79,7 @@
   </div>
 {:else if lists.newest.error}
   <Notice error={lists.newest.error}>
-    <button class="button" type="button" onclick={() => void lists.newest.load()}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+    <TryAgain onLoad={() => void lists.newest.load()} />
   </Notice>
 {:else if lists.newest.empty && live.length === 0}
   <NoVideos />

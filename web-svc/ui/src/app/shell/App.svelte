@@ -14,6 +14,7 @@
   import { toaster } from '../../lib/toast.svelte';
   import { rememberLanguage } from '../../site/mail/remember-language';
   import { PAGES } from './pages';
+  import { connection } from '../../api/offline/connection.svelte';
   import { m } from '../../paraglide/messages';
   import { recordingStatus } from '../record/recording-status.svelte';
   import Shell from './Shell.svelte';
@@ -44,10 +45,21 @@
 
   keepFocus();
   overload.showWait = () => toaster.showIfFree(m.errors_busy());
+  // A sandboxed frame cannot read the answer to the check.
+  if (!isIsolated) connection.watch();
   void session.load();
   prepareFirstPage(navigation.route);
 
   $effect(() => void show(navigation.route));
+
+  /** The route whose code could not load without a connection. */
+  let missed: Route | undefined;
+
+  connection.whenBack(() => {
+    // Some browsers remember a failed import. The page then reloads, which would end uploads and recordings.
+    if (missed === navigation.route && !uploadStatus.sending && !recordingStatus.label) void show(missed);
+    missed = undefined;
+  });
 
   async function show(route: Route): Promise<void> {
     try {
@@ -64,7 +76,11 @@
       if (!shown) failure = error;
       // After an update of the server, the files of the old page are gone. Without a connection, a reload would only end uploads.
       else if (await isReachable()) location.reload();
-      else toaster.show(m.errors_no_answer());
+      else {
+        missed = route;
+        toaster.show(m.errors_opens_later());
+        void connection.check();
+      }
     }
   }
 

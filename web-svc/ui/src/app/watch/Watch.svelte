@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { ChevronDown, Lock, RotateCw, VideoOff } from 'lucide';
+  import { ChevronDown, Lock, VideoOff } from 'lucide';
   import { onMount, untrack, type Snippet } from 'svelte';
   import { isPlayable, isWaitingHandIn } from '../../api/video';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
@@ -12,6 +12,7 @@
   import { gently } from '../../lib/routing/scroll';
   import { session } from '../../api/session.svelte';
   import { readChoice, saveChoice } from '../../lib/storage';
+  import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import { guessedRate_bps } from '../../video/player/adaptation/clues';
   import LazyPlayer from '../../video/player/LazyPlayer.svelte';
@@ -179,7 +180,7 @@
   {@render gone()}
 {:else if watched.error}
   <Notice error={watched.error}>
-    <button class="button" type="button" onclick={() => void watched.load()}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+    <TryAgain onLoad={() => void watched.load()} />
   </Notice>
 {:else}
   <div class="watch" class:portrait={isPortrait} data-theatre={inTheatre || undefined}>

@@ -3,6 +3,8 @@
   import { openDialog, tell } from '../../lib/tell';
   import { toaster, type Toast } from '../../lib/toast.svelte';
   import Undo from './Undo.svelte';
+  import { connection } from '../../api/offline/connection.svelte';
+  import { m } from '../../paraglide/messages';
 
   $effect(() => {
     const text = toaster.current?.text;
@@ -20,6 +22,9 @@
 
 <!-- Always in the page, because screen readers only announce changes of a region that they know. -->
 <div class="toasts" aria-live="polite">
+  {#if connection.isLost}
+    <p class="offline" role="status">{connection.state === 'offline' ? m.errors_offline() : m.errors_unreachable()}</p>
+  {/if}
   {#if toaster.current}
     {@const toast = toaster.current}
     {#key toast}
@@ -27,3 +32,20 @@
     {/key}
   {/if}
 </div>
+
+<style>
+  /* The message can stay for long, so the page below it must remain usable. */
+  .toasts:has(> .offline:only-child) {
+    pointer-events: none;
+  }
+
+  .offline {
+    justify-self: center;
+    padding: var(--space-1) var(--space-4);
+    border-radius: var(--radius-l);
+    background: var(--text);
+    color: var(--surface);
+    font-size: var(--text-s);
+    font-weight: 600;
+  }
+</style>

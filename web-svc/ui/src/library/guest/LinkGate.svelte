@@ -1,11 +1,11 @@
 <script lang="ts">
-  import { Hourglass, Link2Off, RotateCw } from 'lucide';
+  import { Hourglass, Link2Off } from 'lucide';
   import { onMount, type Snippet } from 'svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
-  import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { loginPath } from '../../lib/routing/route';
   import { session } from '../../api/session.svelte';
+  import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import type { GuestLink } from './guest-link.svelte';
   import LinkPassword from './LinkPassword.svelte';
@@ -42,7 +42,7 @@
   <LinkPassword {guest} title={lockedTitle} />
 {:else if guest.error}
   <Notice error={guest.error}>
-    <button class="button" type="button" onclick={() => void guest.load()}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+    <TryAgain onLoad={() => void guest.load()} />
   </Notice>
 {:else}
   {@render children()}

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { KeyRound, Link, Lock, RotateCw } from 'lucide';
+  import { KeyRound, Link, Lock } from 'lucide';
   import { onMount } from 'svelte';
   import { aboutLink, isOpenToAll, type ShareLink } from '../../api/library/share-urls';
   import CopyButton from '../../components/fields/CopyButton.svelte';
@@ -8,6 +8,7 @@
   import Undo from '../../components/feedback/Undo.svelte';
   import { Attempt } from '../../api/attempt.svelte';
   import { session } from '../../api/session.svelte';
+  import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import AddGuestLink from './AddGuestLink.svelte';
   import type { AudienceChanges } from './audience-changes.svelte';
@@ -65,7 +66,7 @@
 {/if}
 {#if changes.attempt.error}<Notice error={changes.attempt.error} />{/if}
 {#if loading.error}
-  <Notice error={loading.error}><button class="button" type="button" onclick={load}><Icon icon={RotateCw} />{m.shell_try_again()}</button></Notice>
+  <Notice error={loading.error}><TryAgain onLoad={load} /></Notice>
 {/if}
 {#if links.items.length > 0}
   <ul aria-label={m.sharing_links()}>

@@ -1,6 +1,6 @@
 <!-- The statistics of a video or a collection, for the people who manage it. -->
 <script lang="ts">
-  import { ChartNoAxesColumn, ChevronLeft, RotateCw } from 'lucide';
+  import { ChartNoAxesColumn, ChevronLeft } from 'lucide';
   import { onMount } from 'svelte';
   import { getVideo } from '../../api/client';
   import { getCollection, type Collection } from '../../api/library/collections';
@@ -12,6 +12,7 @@
   import { formatDuration, formatNumber } from '../../lib/format';
   import { collectionPath, statisticsPath, watchPath } from '../../lib/routing/route';
   import { session } from '../../api/session.svelte';
+  import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import Gate from '../../components/feedback/Gate.svelte';
   import { pageTitle } from '../../components/branding/site.svelte';
@@ -51,7 +52,7 @@
 <Gate allowed={mayManage && !session.signedOut}>
   {#if loading.error}
     <Notice error={loading.error}>
-      <button class="button" type="button" onclick={() => void loading.run(load)}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+      <TryAgain onLoad={() => void loading.run(load)} />
     </Notice>
   {:else if statistics}
     {@const { views, watched_ms, days, retention, videos } = statistics}

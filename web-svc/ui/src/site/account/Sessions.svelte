@@ -1,13 +1,12 @@
 <script lang="ts">
-  import { RotateCw } from 'lucide';
   import { onMount } from 'svelte';
   import { endSession, listSessions, type Session } from '../../api/accounts/accounts';
   import Dialog from '../../components/Dialog.svelte';
-  import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
   import { formatDate } from '../../lib/format';
   import { tell } from '../../lib/tell';
+  import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import { deviceName } from './device-name';
 
@@ -59,7 +58,7 @@
     <p class="muted">{m.account_sessions_hint()}</p>
   </div>
   {#if loading.error}
-    <Notice error={loading.error}><button class="button" type="button" onclick={load}><Icon icon={RotateCw} />{m.shell_try_again()}</button></Notice>
+    <Notice error={loading.error}><TryAgain onLoad={load} /></Notice>
   {/if}
   {#if sessions.length > 0}
     <ul>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { Plus, RotateCw } from 'lucide';
+  import { Plus } from 'lucide';
   import { onMount } from 'svelte';
   import { listTokens, revokeToken, SCOPES, type Token, type User } from '../../api/accounts/accounts';
   import Dialog from '../../components/Dialog.svelte';
@@ -8,6 +8,7 @@
   import { Attempt } from '../../api/attempt.svelte';
   import { formatDate } from '../../lib/format';
   import { tell } from '../../lib/tell';
+  import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import AddToken from './AddToken.svelte';
 
@@ -59,7 +60,7 @@
     <p class="muted">{m.account_tokens_hint()}</p>
   </div>
   {#if loading.error}
-    <Notice error={loading.error}><button class="button" type="button" onclick={load}><Icon icon={RotateCw} />{m.shell_try_again()}</button></Notice>
+    <Notice error={loading.error}><TryAgain onLoad={load} /></Notice>
   {/if}
   {#if tokens.length > 0}
     <ul>

@@ -1,16 +1,16 @@
 <script lang="ts">
-  import { Link2Off, RotateCw } from 'lucide';
+  import { Link2Off } from 'lucide';
   import { onMount } from 'svelte';
   import PasswordField from '../../components/fields/PasswordField.svelte';
   import { isEnded } from '../../api/accounts/invitations';
   import { choosePassword, getPasswordLink, type OpenPasswordLink } from '../../api/accounts/people';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
-  import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
   import { navigation } from '../../lib/routing/navigation.svelte';
   import { loginPath } from '../../lib/routing/route';
   import { session } from '../../api/session.svelte';
+  import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import { pageTitle } from '../../components/branding/site.svelte';
   import CodeForm from './CodeForm.svelte';
@@ -83,6 +83,6 @@
   </Entrance>
 {:else if attempt.error}
   <Notice error={attempt.error}>
-    <button class="button" type="button" onclick={load}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+    <TryAgain onLoad={load} />
   </Notice>
 {/if}

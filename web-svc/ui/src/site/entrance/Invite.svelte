@@ -1,11 +1,11 @@
 <script lang="ts">
-  import { MailX, RotateCw } from 'lucide';
+  import { MailX } from 'lucide';
   import { onMount } from 'svelte';
   import { getInvitation, isEnded, type InvitationView } from '../../api/accounts/invitations';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
-  import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
+  import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import { pageTitle } from '../../components/branding/site.svelte';
   import JoinForm from './JoinForm.svelte';
@@ -41,7 +41,7 @@
     <a class="button primary" href="/">{m.shell_go_home()}</a>
   </EmptyState>
 {:else if loading.error}
-  <Notice error={loading.error}><button class="button" type="button" onclick={load}><Icon icon={RotateCw} />{m.shell_try_again()}</button></Notice>
+  <Notice error={loading.error}><TryAgain onLoad={load} /></Notice>
 {:else if invitation}
   <JoinForm {token} {invitation} />
 {/if}

@@ -19,6 +19,7 @@
   import { Attempt } from '../../api/attempt.svelte';
   import { formatAgo, formatMoment } from '../../lib/format';
   import { describeFinding } from '../machines/verdict-texts';
+  import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
 
   interface Props {
@@ -88,7 +89,7 @@
 {:else if notices}
   <p class="muted">{m.notices_none()}</p>
 {:else if loading.error}
-  <Failure error={loading.error}><button class="button" type="button" onclick={load}>{m.shell_try_again()}</button></Failure>
+  <Failure error={loading.error}><TryAgain onLoad={load} /></Failure>
 {:else}
   <span class="skeleton" aria-busy="true"></span>
 {/if}

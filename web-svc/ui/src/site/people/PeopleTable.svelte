@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { Mail, RotateCw, ShieldCheck, Users } from 'lucide';
+  import { Mail, ShieldCheck, Users } from 'lucide';
   import { onMount, untrack } from 'svelte';
   import { changeUser, explainUserChange, type Role, type User, type UserPatch } from '../../api/accounts/accounts';
   import { listInvitations, withdrawInvitation, type Invitation } from '../../api/accounts/invitations';
@@ -7,7 +7,6 @@
   import { explain } from '../../api/problem';
   import ChoiceChip from '../../components/fields/ChoiceChip.svelte';
   import Dialog from '../../components/Dialog.svelte';
-  import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import SelectionBar from '../../components/SelectionBar.svelte';
   import { Attempt } from '../../api/attempt.svelte';
@@ -15,6 +14,7 @@
   import { session } from '../../api/session.svelte';
   import { toaster } from '../../lib/toast.svelte';
   import ChangeNotices from '../mail/ChangeNotices.svelte';
+  import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import AddPerson from './AddPerson.svelte';
   import ChangePeople from './bulk/ChangePeople.svelte';
@@ -156,7 +156,7 @@
 
 {#if loading.error}
   <Notice error={loading.error}>
-    <button class="button" type="button" onclick={load}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+    <TryAgain onLoad={load} />
   </Notice>
 {:else}
   <!-- The actions replace the filter, so that selecting a person moves nothing. -->

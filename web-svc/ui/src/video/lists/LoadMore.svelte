@@ -1,7 +1,6 @@
 <script lang="ts">
-  import { RotateCw } from 'lucide';
-  import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
+  import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import type { PagedList } from './paged-list.svelte';
 
@@ -27,7 +26,7 @@
 
 {#if list.error}
   <Notice error={list.error}>
-    <button class="button" type="button" onclick={load}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+    <TryAgain onLoad={load} />
   </Notice>
 {:else if list.nextCursor}
   <div class="more" bind:this={end}><button class="button" type="button" onclick={load}>{m.shell_load_more()}</button></div>

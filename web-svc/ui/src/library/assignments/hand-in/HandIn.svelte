@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { CircleAlert, CircleCheck, Link2Off, Plus, RotateCw, Upload } from 'lucide';
+  import { CircleAlert, CircleCheck, Link2Off, Plus, Upload } from 'lucide';
   import { onMount, tick } from 'svelte';
   import EmptyState from '../../../components/feedback/EmptyState.svelte';
   import Icon from '../../../components/Icon.svelte';
@@ -7,6 +7,7 @@
   import { formatBytes, regionalLocale } from '../../../lib/format';
   import { collectionPath } from '../../../lib/routing/route';
   import { session } from '../../../api/session.svelte';
+  import TryAgain from '../../../components/feedback/TryAgain.svelte';
   import { m } from '../../../paraglide/messages';
   import { pageTitle } from '../../../components/branding/site.svelte';
   import { VIDEO_TYPES } from '../../../video/transfer/dropped-files';
@@ -147,7 +148,7 @@
 {:else if submission.error}
   <div class="hand-in">
     <Notice error={submission.error}>
-      <button class="button" type="button" onclick={() => void submission.load()}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+      <TryAgain onLoad={() => void submission.load()} />
     </Notice>
   </div>
 {/if}

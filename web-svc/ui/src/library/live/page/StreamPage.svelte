@@ -1,6 +1,6 @@
 <!-- The page of a stream for its audience. -->
 <script lang="ts">
-  import { Link, Lock, RotateCw, Settings, VideoOff } from 'lucide';
+  import { Link, Lock, Settings, VideoOff } from 'lucide';
   import { onMount } from 'svelte';
   import BroadcastPanel from '../broadcast/BroadcastPanel.svelte';
   import Comments from '../../comments/Comments.svelte';
@@ -11,6 +11,7 @@
   import { navigation } from '../../../lib/routing/navigation.svelte';
   import { loginPath, streamPath, watchPath } from '../../../lib/routing/route';
   import { session } from '../../../api/session.svelte';
+  import TryAgain from '../../../components/feedback/TryAgain.svelte';
   import { m } from '../../../paraglide/messages';
   import { pageTitle } from '../../../components/branding/site.svelte';
   import FileNotices from '../../../video/status/FileNotices.svelte';
@@ -44,7 +45,7 @@
   </EmptyState>
 {:else if waiting.error}
   <Notice error={waiting.error}>
-    <button class="button" type="button" onclick={() => void waiting.load()}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+    <TryAgain onLoad={() => void waiting.load()} />
   </Notice>
 {:else if waiting.content}
   {@const { stream, video } = waiting.content}

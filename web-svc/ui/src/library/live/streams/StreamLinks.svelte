@@ -1,15 +1,14 @@
 <!-- The guest links of a stream. -->
 <script lang="ts">
-  import { RotateCw } from 'lucide';
   import { onMount } from 'svelte';
   import { aboutLink, isOpenToAll, type NewShareLink } from '../../../api/library/share-urls';
   import { addStreamLink, endStreamLink, listStreamLinks, type Stream, type StreamLink } from '../../../api/library/streams';
   import Question from '../broadcast/Question.svelte';
   import CopyButton from '../../../components/fields/CopyButton.svelte';
-  import Icon from '../../../components/Icon.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
   import { session } from '../../../api/session.svelte';
+  import TryAgain from '../../../components/feedback/TryAgain.svelte';
   import { m } from '../../../paraglide/messages';
   import AddGuestLink from '../../sharing/AddGuestLink.svelte';
 
@@ -58,7 +57,7 @@
   <p class="muted">{isOpenToAll(stream.visibility) && !session.open ? m.live_links_open() : m.sharing_links_hint()}</p>
   {#if attempt.error}
     <Notice error={attempt.error}>
-      <button class="button" type="button" onclick={load}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+      <TryAgain onLoad={load} />
     </Notice>
   {/if}
   {#if links.length > 0}

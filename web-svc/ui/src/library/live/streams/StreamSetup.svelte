@@ -1,6 +1,6 @@
 <!-- The page on which the owner sets up a stream. -->
 <script lang="ts">
-  import { Radio, RotateCw, Trash2 } from 'lucide';
+  import { Radio, Trash2 } from 'lucide';
   import { untrack } from 'svelte';
   import { changeStream, deleteStream, getStream, type NewStream, type Stream } from '../../../api/library/streams';
   import LiveQuestions from '../broadcast/LiveQuestions.svelte';
@@ -14,6 +14,7 @@
   import { livePath } from '../../../lib/routing/route';
   import { session } from '../../../api/session.svelte';
   import { toaster } from '../../../lib/toast.svelte';
+  import TryAgain from '../../../components/feedback/TryAgain.svelte';
   import { m } from '../../../paraglide/messages';
   import Gate from '../../../components/feedback/Gate.svelte';
   import { pageTitle } from '../../../components/branding/site.svelte';
@@ -67,7 +68,7 @@
 <Gate allowed={mayUpload && stream?.can_manage !== false}>
   {#if loading.error}
     <Notice error={loading.error}>
-      <button class="button" type="button" onclick={load}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+      <TryAgain onLoad={load} />
     </Notice>
   {:else if stream}
     <div class="head">

@@ -1,6 +1,6 @@
 <!-- The list of the person's streams. -->
 <script lang="ts">
-  import { Plus, Radio, RotateCw, Video } from 'lucide';
+  import { Plus, Radio, Video } from 'lucide';
   import { untrack } from 'svelte';
   import { AUDIENCES } from '../../../api/library/audiences';
   import { createStream, listStreams, type NewStream, type Stream } from '../../../api/library/streams';
@@ -12,6 +12,7 @@
   import { navigation } from '../../../lib/routing/navigation.svelte';
   import { livePath, streamPath } from '../../../lib/routing/route';
   import { session } from '../../../api/session.svelte';
+  import TryAgain from '../../../components/feedback/TryAgain.svelte';
   import { m } from '../../../paraglide/messages';
   import Gate from '../../../components/feedback/Gate.svelte';
   import { pageTitle } from '../../../components/branding/site.svelte';
@@ -49,7 +50,7 @@
   </div>
   {#if loading.error}
     <Notice error={loading.error}>
-      <button class="button" type="button" onclick={load}><Icon icon={RotateCw} />{m.shell_try_again()}</button>
+      <TryAgain onLoad={load} />
     </Notice>
   {:else if streams?.length === 0}
     <EmptyState title={m.live_no_streams()} icon={Radio} level={2}><p>{m.live_streams_hint()}</p></EmptyState>

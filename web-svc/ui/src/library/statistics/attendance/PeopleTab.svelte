@@ -5,7 +5,7 @@
   import { api, bodyOf } from '../../../api/operations';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { m } from '../../../paraglide/messages';
+  import TryAgain from '../../../components/feedback/TryAgain.svelte';
   import Attendance from './Attendance.svelte';
   import type { Statistics } from '../figures';
 
@@ -25,7 +25,7 @@
 
 <div>
   {#if loading.error}
-    <Notice error={loading.error}><button class="button" type="button" onclick={load}>{m.shell_try_again()}</button></Notice>
+    <Notice error={loading.error}><TryAgain onLoad={load} /></Notice>
   {:else if statistics}
     <Attendance {collection} atHome={statistics.videos} hasSwitch={false} />
   {/if}

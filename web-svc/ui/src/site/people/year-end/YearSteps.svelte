@@ -9,6 +9,7 @@
   import { Attempt } from '../../../api/attempt.svelte';
   import { formatDate } from '../../../lib/format';
   import { session } from '../../../api/session.svelte';
+  import TryAgain from '../../../components/feedback/TryAgain.svelte';
   import { m } from '../../../paraglide/messages';
   import PlanForm from './PlanForm.svelte';
   import PlanPreview from './PlanPreview.svelte';
@@ -61,7 +62,7 @@
   <h1 tabindex="-1" bind:this={heading}>{m.year_title()}</h1>
   {#if attempt.error}
     <Notice error={attempt.error}>
-      {#if !loaded}<button class="button" type="button" onclick={() => attempt.run(load)}>{m.shell_try_again()}</button>{/if}
+      {#if !loaded}<TryAgain onLoad={() => attempt.run(load)} />{/if}
     </Notice>
   {/if}
   {#if isRunning}
