@@ -80,6 +80,15 @@ export function explainFailure({ reason, cause }: Video): string | null {
   return cause === 'file' ? m.errors_video_file() : m.errors_video_server();
 }
 
+/** The status of an answer, 0 without one, and null for defects of this page. */
+export function statusOf(error: unknown): number | null {
+  return error instanceof RequestFailed ? error.problem.status : null;
+}
+
+export function isGone(error: unknown): boolean {
+  return [404, 410].includes(statusOf(error) ?? 0);
+}
+
 /** Returns true if a change was refused because it was based on an older state. */
 export function isOutdated(error: unknown): boolean {
   return error instanceof RequestFailed && error.problem.status === 412;

@@ -65,7 +65,7 @@ it('skipped parts are left out, and repeated ones are reported twice', async () 
   ]);
 });
 
-it('a report that failed is part of the next one, unless the limit is reached', async () => {
+it('reports go on after a failure, but not after the limit is reached', async () => {
   status = 503;
   await play(3);
   status = 429;
@@ -74,7 +74,7 @@ it('a report that failed is part of the next one, unless the limit is reached', 
   stop();
   expect(reports).toEqual([
     [true, '0-3000'],
-    [true, '0-23000'],
+    [false, '3000-23000'],
   ]);
 });
 
@@ -87,4 +87,15 @@ it('bars cover days without views, and all times use the coarsest period', () =>
   expect([shown(days, 'all').at(0), shown(days, 'all').at(-1)]).toEqual(['2025-11: 8', '2026-12: 3']);
   const withYear = [period('2023-01-01', '2023-12-31', 4), ...days];
   expect(shown(withYear, 'all')).toEqual(['2023: 4', '2024: 0', '2025: 8', '2026: 3']);
+});
+
+it('a full report is sent early, so that no part is left out', async () => {
+  await play(3);
+  for (let part = 0; part < 150; part += 1) {
+    seek(10 + part);
+    media.currentTime += 0.1;
+    media.dispatchEvent(new Event('timeupdate'));
+  }
+  stop();
+  expect(reports.map((report) => report.length - 1)).toEqual([1, 100, 50]);
 });

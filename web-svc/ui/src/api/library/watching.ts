@@ -3,6 +3,7 @@
 import { forVersion, request, VIDEOS } from '../client';
 import { api, bodyOf } from '../operations';
 import type { components, paths } from '../schema';
+import { forgetReport, sendReport } from '../offline/reports';
 
 type Schemas = components['schemas'];
 
@@ -45,15 +46,15 @@ export function searchVideos(query: SearchQuery, signal?: AbortSignal): Promise<
 }
 
 export async function savePosition(id: string, position_ms: number, generation?: number): Promise<void> {
-  const headers = { 'content-type': 'application/json' };
-  const body = JSON.stringify({ position_ms: Math.round(position_ms) } satisfies Schemas['NewPosition']);
-  // The browser finishes the request when somebody leaves the page.
-  const saved = request(forVersion(`${VIDEOS}/${encodeURIComponent(id)}/position`, generation), { method: 'PUT', headers, body, keepalive: true });
+  const url = forVersion(`${VIDEOS}/${encodeURIComponent(id)}/position`, generation);
+  const body: Schemas['NewPosition'] = { position_ms: Math.round(position_ms) };
+  const saved = sendReport({ url, method: 'PUT', body }, `position:${id}`);
   saving = saved.catch(() => undefined);
   await saved;
 }
 
 /** Removes a video from the person's history. */
 export async function deletePosition(id: string): Promise<void> {
+  forgetReport(`position:${id}`);
   await request(`${VIDEOS}/${encodeURIComponent(id)}/position`, { method: 'DELETE' });
 }

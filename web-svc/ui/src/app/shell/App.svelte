@@ -15,6 +15,8 @@
   import { rememberLanguage } from '../../site/mail/remember-language';
   import { PAGES } from './pages';
   import { connection } from '../../api/offline/connection.svelte';
+  import { removeExpiredWork } from '../../api/offline/kept-work';
+  import { deliverReports, startDelivery } from '../../api/offline/reports';
   import { m } from '../../paraglide/messages';
   import { recordingStatus } from '../record/recording-status.svelte';
   import Shell from './Shell.svelte';
@@ -51,6 +53,12 @@
   prepareFirstPage(navigation.route);
 
   $effect(() => void show(navigation.route));
+
+  removeExpiredWork();
+  startDelivery();
+  $effect(() => {
+    if (session.known) untrack(() => void deliverReports());
+  });
 
   /** The route whose code could not load without a connection. */
   let missed: Route | undefined;

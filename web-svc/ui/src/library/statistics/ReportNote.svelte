@@ -18,7 +18,7 @@
 
   $effect(() => {
     const [{ media }, fixed] = [player, address];
-    return media ? untrack(() => reportPlayed(media, () => fixed, { onAnswer })) : undefined;
+    return media ? untrack(() => reportPlayed(media, () => fixed, { onAnswer, isRepeatable: true })) : undefined;
   });
 </script>
 

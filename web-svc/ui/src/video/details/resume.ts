@@ -94,7 +94,7 @@ export function storePosition(video: Video, isSignedIn: boolean, position_s: num
   // A broadcast starts at its edge, and each of its many viewers would add commits.
   if (video.live) return;
   lastWatched = { video, position_ms: position_s * 1000, watched_at: new Date().toISOString() };
-  // A lost position is no reason to disturb somebody who watches.
+  // After a failure, the position is sent again later.
   if (isSignedIn) void savePosition(video.id, position_s * 1000, generation).catch(() => undefined);
   else if (video.duration_ms) saveLocalPosition(video.id, position_s * 1000, video.duration_ms);
 }

@@ -1,5 +1,6 @@
 <!-- Tells a learner how much has counted, and reports what they play. Or it tells them that watching does not count. -->
 <script lang="ts">
+  import { on } from 'svelte/events';
   import { gradePath } from '../../../api/site/lti';
   import { m } from '../../../paraglide/messages';
   import type { PlayerState } from '../../../video/player/player-state.svelte';
@@ -13,6 +14,8 @@
   const { progress } = $derived(grade);
   const counted = $derived(progress?.counted);
   const gap_ms = $derived(counted?.resume_ms ?? null);
+
+  $effect(() => on(window, 'reportsdelivered', () => void grade.load().catch(() => undefined)));
 </script>
 
 {#if counted}

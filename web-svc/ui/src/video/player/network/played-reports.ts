@@ -1,9 +1,10 @@
 /** Follows what a player really plays, and reports it to the server. Seeking and loading do not count. */
 
-import { forVersion, request } from '../../../api/client';
-import { RequestFailed } from '../../../api/problem';
+import { forVersion } from '../../../api/client';
+import { statusOf } from '../../../api/problem';
 import type { components } from '../../../api/schema';
 import { loadedGenerations } from '../../../api/video';
+import { sendReport } from '../../../api/offline/reports';
 
 type PlayReport = components['schemas']['PlayReport'];
 export type OnAnswer = (answer: Response) => void;
@@ -13,6 +14,8 @@ interface Options {
   onAnswer?: OnAnswer;
   /** The server counts live viewers by their reports, also beyond the limit of its statistics. */
   isLive?: boolean;
+  /** True for attendance and grades, which count each part once. */
+  isRepeatable?: boolean;
 }
 
 /** A view begins after this much playback, or after half of a shorter video. */
@@ -25,10 +28,6 @@ const RANGES_MAX = 100;
 const STEP_SLACK_MS = 1_000;
 /** The server takes no further reports of this view. */
 const FINAL_STATUSES = [403, 422, 429];
-
-/** True after somebody has left the page. A hidden tab has not been left. */
-let hasLeft = false;
-const followLeaving = ({ type }: Event): void => void (hasLeft = type === 'pagehide');
 
 /** Reports to the address that `address` returns at that time. Call the answer when the player goes. */
 export function reportPlayed(media: HTMLMediaElement, address: () => string | null | undefined, options: Options = {}): () => void {
@@ -61,8 +60,6 @@ export function reportPlayed(media: HTMLMediaElement, address: () => string | nu
   media.addEventListener('pause', send, { signal });
   document.addEventListener('visibilitychange', () => document.hidden && send(), { signal });
   addEventListener('pagehide', send, { signal });
-  // This listener exists once, and outlives the player, like the last report.
-  for (const name of ['pagehide', 'pageshow']) addEventListener(name, followLeaving);
   return () => {
     stop.abort();
     send();
@@ -97,36 +94,21 @@ class Reports {
     this.#played_ms += range.end_ms - range.start_ms;
     const beginsView = this.#state === 'too-short' && this.#played_ms >= Math.min(VIEW_MS, duration_ms / 2 || VIEW_MS);
     if (beginsView) this.#state = 'new';
-    if (beginsView || this.#played_ms >= REPORT_EVERY_MS) void this.send();
+    if (beginsView || this.#played_ms >= REPORT_EVERY_MS || this.#ranges.length === RANGES_MAX) void this.send();
   }
 
   async send(): Promise<void> {
     const address = this.#address();
     if (!address || this.#ranges.length === 0 || this.#state === 'too-short' || this.#state === 'refused') return;
-    const generation = this.#generation;
-    const report: PlayReport = { begins_view: this.#state === 'new', played: this.#ranges };
+    const { isLive, isRepeatable, onAnswer } = this.#options;
+    const body: PlayReport = { begins_view: this.#state === 'new', played: this.#ranges };
     [this.#ranges, this.#state, this.#played_ms] = [[], 'begun', 0];
     try {
-      // The browser finishes the request when somebody leaves the page.
-      const answer = await request(forVersion(address, generation), {
-        method: 'POST',
-        headers: { 'content-type': 'application/json' },
-        body: JSON.stringify(report),
-        keepalive: true,
-      });
-      this.#options.onAnswer?.(answer);
+      const answer = await sendReport({ url: forVersion(address, this.#generation), method: 'POST', body, isRepeatable });
+      onAnswer?.(answer);
     } catch (error) {
-      if (generation !== this.#generation) report.played = [];
-      this.#retryLater(report, error instanceof RequestFailed ? error.problem.status : 0);
+      const status = statusOf(error) ?? 0;
+      if (FINAL_STATUSES.includes(status) && !(status === 429 && isLive)) this.#state = 'refused';
     }
-  }
-
-  #retryLater({ begins_view, played }: PlayReport, status: number): void {
-    if (status === 429 && this.#options.isLive) return;
-    if (FINAL_STATUSES.includes(status)) this.#state = 'refused';
-    // The page gets no answer after somebody has left it, although the report arrives.
-    if (this.#state === 'refused' || (status === 0 && hasLeft)) return;
-    this.#ranges = [...played, ...this.#ranges].slice(0, RANGES_MAX);
-    if (begins_view) this.#state = 'new';
   }
 }
