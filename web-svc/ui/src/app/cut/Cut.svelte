@@ -29,8 +29,11 @@
 
   onMount(() => {
     dropPrepared(id);
-    void loading.run(async () => void (await watched.latest()));
-    return () => watched.close();
+    const stopLoading = loading.load(async () => void (await watched.latest()));
+    return () => {
+      stopLoading();
+      watched.close();
+    };
   });
 
   $effect(() => {

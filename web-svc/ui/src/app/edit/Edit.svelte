@@ -32,12 +32,15 @@
 
   onMount(() => {
     dropPrepared(id);
-    void loading.run(async () => {
+    const stopLoading = loading.load(async () => {
       start = await watched.latest();
       await tick();
       if (['#captions', '#file'].includes(location.hash)) document.querySelector(location.hash)?.scrollIntoView();
     });
-    return () => watched.close();
+    return () => {
+      stopLoading();
+      watched.close();
+    };
   });
 
   function leave(): void {

@@ -28,7 +28,7 @@
   // Administrators may edit collections that are not among their own.
   const choices = $derived(value && !own.some((known) => known.id === value?.id) ? [value, ...own] : own);
 
-  onMount(() => void attempt.run(load));
+  onMount(() => attempt.load(load));
 
   async function load(): Promise<void> {
     // Without accounts, collections have no owner.

@@ -38,7 +38,7 @@
     (belongings?.links ?? []).map((link) => ({ ...link, keeper: link.keeper ?? (link.is_own ? heir?.display_name : null) })),
   );
 
-  onMount(() => void attempt.run(load));
+  onMount(() => attempt.load(load));
 
   async function load(): Promise<void> {
     [belongings, staff] = await Promise.all([getBelongings(person.id), getStaff()]);

@@ -1,6 +1,8 @@
 <script lang="ts">
   import { RotateCw } from 'lucide';
+  import { untrack } from 'svelte';
   import Icon from '../../components/Icon.svelte';
+  import { connection } from '../../api/offline/connection.svelte';
   import { m } from '../../paraglide/messages';
   import type { Failure } from './network/failure';
 
@@ -10,6 +12,15 @@
   }
   const { failure, onRetry }: Props = $props();
   const isNetwork = $derived(failure.kind === 'network');
+
+  let wasLost = false;
+  $effect(() => {
+    if (isNetwork) void connection.check();
+  });
+  $effect(() => {
+    if (wasLost && !connection.isLost) untrack(onRetry);
+    wasLost = connection.isLost;
+  });
 </script>
 
 <div role="alert">

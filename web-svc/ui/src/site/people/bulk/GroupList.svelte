@@ -33,7 +33,7 @@
     return others.find((group) => group.members === 0 && !group.from_provider && foldedName(group.name) === foldedName(newName));
   });
 
-  onMount(() => void attempt.run(load));
+  onMount(() => attempt.load(load));
 
   async function load(): Promise<void> {
     groups = await getGroups();

@@ -16,7 +16,7 @@
   const folded = $derived(names.map(foldedName));
   const shared = $derived(groups.filter(({ name, shares }) => shares && folded.includes(foldedName(name))));
 
-  onMount(() => void attempt.run(async () => void (groups = await getGroups())));
+  onMount(() => attempt.load(async () => void (groups = await getGroups())));
 
   async function end(group: string): Promise<void> {
     if (await attempt.run(() => endGroupShares(group))) ended = [...ended, group];

@@ -33,7 +33,7 @@
     return task?.name === 'link' ? m.people_password_link() : m.people_invite_to({ group });
   });
 
-  onMount(() => void attempt.run(load));
+  onMount(() => attempt.load(load));
 
   async function load(): Promise<void> {
     const [people, open] = await Promise.all([getMembers(group), listInvitations()]);

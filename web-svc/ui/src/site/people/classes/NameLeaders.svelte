@@ -30,7 +30,7 @@
     return candidates.filter((person) => chosen.includes(person.name) || first.includes(person));
   });
 
-  onMount(() => void attempt.run(async () => void (candidates = await getStaff())));
+  onMount(() => attempt.load(async () => void (candidates = await getStaff())));
 
   function toggle(name: string): void {
     chosen = chosen.includes(name) ? chosen.filter((other) => other !== name) : [...chosen, name];
