@@ -13,8 +13,9 @@
     isUnsaved: boolean;
     /** Returns true if the work is saved. */
     onSave: () => Promise<boolean>;
+    onDiscard?: () => void;
   }
-  const { title, hint, action, isUnsaved, onSave }: Props = $props();
+  const { title, hint, action, isUnsaved, onSave, onDiscard }: Props = $props();
 
   let answer: ((leaves: boolean | Promise<boolean>) => void) | null = $state(null);
 
@@ -34,6 +35,11 @@
     answer = null;
   }
 
+  function discard(): void {
+    onDiscard?.();
+    close(true);
+  }
+
   function warn(event: BeforeUnloadEvent): void {
     if (isUnsaved) event.preventDefault();
   }
@@ -45,7 +51,7 @@
   <p>{hint}</p>
   {#snippet footer()}
     <button class="button quiet" type="button" data-focus onclick={() => close(false)}>{m.cut_leave_stay()}</button>
-    <button class="button" type="button" onclick={() => close(true)}>{m.cut_leave_discard()}</button>
+    <button class="button" type="button" onclick={discard}>{m.cut_leave_discard()}</button>
     <button class="button primary" type="button" onclick={() => close(onSave())}>{action}</button>
   {/snippet}
 </Dialog>

@@ -9,6 +9,8 @@
   import { Attempt } from '../../api/attempt.svelte';
   import { bytesToGigabytes, gigabytesToBytes } from '../../lib/format';
   import { session } from '../../api/session.svelte';
+  import { connection } from '../../api/offline/connection.svelte';
+  import { keepFields } from '../../api/offline/drafts.svelte';
   import { m } from '../../paraglide/messages';
   import { titleOf } from './assignment-texts';
 
@@ -45,8 +47,13 @@
   /** An assignment that is over can get another title and keep its date. */
   const keepsDate = $derived(assignment !== null && draft.due === first.due);
 
+  const forgetDraft = keepFields(() => `assignment:${assignment?.id ?? collection.id}`, draft, ['name', 'instructions']);
+
   $effect(() => {
-    if (!open) onClose();
+    if (open) return;
+    // Somebody who closes the dialog because it cannot save still wants the text.
+    if (!attempt.error && !connection.isLost) forgetDraft();
+    onClose();
   });
 
   function defaultDate(): string {
@@ -75,6 +82,7 @@
     event.preventDefault();
     void attempt.run(async () => {
       await onSave(await save());
+      forgetDraft();
       open = false;
     });
   }

@@ -5,6 +5,8 @@
   import Notice from '../../components/feedback/Notice.svelte';
   import TimeField from '../../components/fields/TimeField.svelte';
   import { Attempt } from '../../api/attempt.svelte';
+  import { connection } from '../../api/offline/connection.svelte';
+  import { keepFields } from '../../api/offline/drafts.svelte';
   import { m } from '../../paraglide/messages';
 
   interface Props {
@@ -27,8 +29,13 @@
   // svelte-ignore state_referenced_locally
   let allowsComments = $state(collection?.allow_comments ?? false);
 
+  const forgetDraft = keepFields(() => `collection:${collection?.id ?? ''}`, draft, ['title', 'description']);
+
   $effect(() => {
-    if (!open) onClose();
+    if (open) return;
+    // Somebody who closes the dialog because it cannot save still wants the text.
+    if (!attempt.error && !connection.isLost) forgetDraft();
+    onClose();
   });
 
   function submit(event: SubmitEvent): void {
@@ -42,6 +49,7 @@
           ? changeCollection(collection.id, { ...draft, due_at, available_until, allow_comments })
           : createCollection(draft)),
       );
+      forgetDraft();
       open = false;
     });
   }

@@ -5,6 +5,7 @@
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
   import { usesKeyboard } from '../../lib/keyboard/focus';
+  import { connection } from '../../api/offline/connection.svelte';
   import { m } from '../../paraglide/messages';
 
   interface Props {
@@ -22,6 +23,16 @@
   const attempt = new Attempt();
   let field: HTMLTextAreaElement | undefined = $state();
 
+  /** The text that somebody wanted to send without a connection. A failed request is not repeated, because it may have arrived. */
+  let waiting: string | null = $state(null);
+
+  onMount(() =>
+    connection.whenBack(() => {
+      if (waiting === text) void deliver();
+      waiting = null;
+    }),
+  );
+
   onMount(() => {
     if (onCancel) field?.focus();
   });
@@ -29,10 +40,15 @@
   /** Returns true if the text was sent. */
   export async function send(event?: Event): Promise<boolean> {
     event?.preventDefault();
-    const sent = text;
-    if (attempt.busy || !sent.trim()) return false;
+    if (attempt.busy || !text.trim()) return false;
     // The button stays disabled until the field has text again.
     if (usesKeyboard()) field?.focus();
+    waiting = connection.isLost ? text : null;
+    return waiting === null && deliver();
+  }
+
+  async function deliver(): Promise<boolean> {
+    const sent = text;
     const isSent = await attempt.run(() => onSend(sent));
     if (isSent && text === sent) text = '';
     return isSent;
@@ -60,6 +76,7 @@
       <button class="button primary" type="submit" disabled={attempt.busy || !text.trim()}>{action}</button>
     </div>
   </div>
+  {#if waiting === text}<p class="muted" role="status">{m.comments_waits()}</p>{/if}
   {#if attempt.error}<Notice error={attempt.error} />{/if}
 </form>
 

@@ -11,6 +11,7 @@
   import { formatAgo, formatDuration, formatMoment } from '../../lib/format';
   import { inCourse } from '../../lib/routing/launch';
   import { tell } from '../../lib/tell';
+  import { keepDraft } from '../../api/offline/drafts.svelte';
   import { m } from '../../paraglide/messages';
   import { splitDescription } from '../../video/details/description-parts';
   import { authorOf } from './comment-author';
@@ -51,6 +52,15 @@
     return all;
   });
 
+  const forgetDraft = keepDraft(
+    () => `comment:${comment.id}`,
+    () => (isEditing && draft !== comment.text ? draft : null),
+    (kept) => {
+      draft = kept;
+      isEditing = true;
+    },
+  );
+
   function edit(): void {
     [draft, isEditing] = [comment.text, true];
   }
@@ -75,6 +85,7 @@
 
   async function save(text: string): Promise<void> {
     await changeComment(open.video, comment.id, { text });
+    forgetDraft();
     await open.refresh();
     isEditing = false;
     tell(m.comments_told_saved());

@@ -8,6 +8,7 @@
   import { formatDuration } from '../../lib/format';
   import { tell } from '../../lib/tell';
   import { toaster } from '../../lib/toast.svelte';
+  import { keepDraft } from '../../api/offline/drafts.svelte';
   import { m } from '../../paraglide/messages';
   import type { PlayerState } from '../../video/player/player-state.svelte';
   import CommentForm from './CommentForm.svelte';
@@ -36,6 +37,12 @@
     return isFeedback && video.hand_in?.was_signed_in ? m.comments_feedback_hint() : m.comments_managers_hint();
   });
 
+  const forgetDraft = keepDraft(
+    () => `thread:${video.id}`,
+    () => (text ? { text, namesMoment, wantsPrivacy: isPrivate, moment_ms, generation } : null),
+    (kept) => ({ text, namesMoment, wantsPrivacy, moment_ms, generation } = kept),
+  );
+
   // The moment is the one at which the person begins to write.
   $effect(() => {
     if (text) return;
@@ -55,6 +62,7 @@
       await addComment(video.id, comment);
       toaster.show(m.comments_without_moment());
     }
+    forgetDraft();
     await open.refresh();
     tell(m.comments_told_sent());
   }
@@ -85,6 +93,7 @@
       hint={m.comments_leave_hint()}
       action={m.comments_send()}
       isUnsaved={text.trim() !== ''}
+      onDiscard={forgetDraft}
       onSave={() => form.send()}
     />
   {/await}

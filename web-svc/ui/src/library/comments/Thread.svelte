@@ -1,6 +1,7 @@
 <script lang="ts">
   import { addComment, type Comment } from '../../api/library/comments';
   import { tell } from '../../lib/tell';
+  import { keepDraft } from '../../api/offline/drafts.svelte';
   import { m } from '../../paraglide/messages';
   import { authorOf } from './comment-author';
   import CommentForm from './CommentForm.svelte';
@@ -19,8 +20,15 @@
   /** It outlasts the field, which closes when another thread gets one. */
   let draft = $state('');
 
+  const forgetDraft = keepDraft(
+    () => `reply:${thread.id}`,
+    () => draft || null,
+    (kept) => (draft = kept),
+  );
+
   async function reply(text: string): Promise<void> {
     await addComment(open.video, { text, reply_to: thread.id });
+    forgetDraft();
     await open.refresh();
     [draft, open.replyingTo] = ['', null];
     tell(m.comments_told_replied());
@@ -43,7 +51,9 @@
             onCancel={() => (open.replyingTo = null)}
           />
         {:else}
-          <button class="button quiet" type="button" onclick={() => open.replyTo(thread.id)}>{m.comments_reply()}</button>
+          <button class="button quiet" type="button" onclick={() => open.replyTo(thread.id)}>
+            {draft ? m.comments_reply_unsent() : m.comments_reply()}
+          </button>
         {/if}
       </div>
     {/if}
