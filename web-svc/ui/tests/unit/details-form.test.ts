@@ -126,3 +126,19 @@ it('the chapters of another file replace only a description that nobody has type
   form.followDescription({ description: '0:00 Tides' } as Video);
   expect(form.description).toBe('Mine');
 });
+
+it('a typed text outlasts its tab, and leaves the other fields to the server', () => {
+  Object.assign(open(), { description: 'Typed' }).keepTexts();
+  change({ title: 'Lake' });
+  const form = open();
+  expect([form.title, form.description, form.newer]).toEqual(['Lake', 'Typed', null]);
+});
+
+it('a kept text does not replace a newer one without a question', async () => {
+  Object.assign(open(), { description: 'Typed' }).keepTexts();
+  change({ description: 'Newer' });
+  open().keepTexts();
+  const form = open();
+  await form.saveBeforeLeaving();
+  expect([form.description, form.newer?.description, saved.description]).toEqual(['Typed', 'Newer', 'Newer']);
+});

@@ -33,7 +33,10 @@
     if ([lastFormerFile, generation].some(Boolean)) untrack(() => form.followDescription(latest));
   });
 
+  $effect(() => form.keepTexts());
+
   onMount(() => {
+    if (form.isUnsaved) toaster.show(m.errors_text_restored());
     const path = editPath(start.video.id);
     if (!location.hash) first?.focus();
     navigation.beforeLeaving = () => form.saveBeforeLeaving();

@@ -6,6 +6,7 @@ import { explain, isConflict, isOutdated, type Explanation } from '../../api/pro
 import { generationOf, type Video, type VideoPatch } from '../../api/video';
 import { Attempt } from '../../api/attempt.svelte';
 import { toaster } from '../../lib/toast.svelte';
+import { keepDetails, unsentDetails } from '../../api/offline/unsent-details';
 import { m } from '../../paraglide/messages';
 
 type Facts = Pick<Video, 'tags' | 'recorded_at' | 'available_from' | 'available_until'>;
@@ -40,6 +41,9 @@ export class DetailsForm {
   constructor(start: TaggedVideo) {
     this.#base = start;
     this.reset();
+    const unsent = unsentDetails(start.video);
+    Object.assign(this, unsent?.texts);
+    if (unsent?.isOutdated) this.newer = start.video;
   }
 
   /** Returns the form with the changes that somebody could not save before, or else a new one. */
@@ -57,6 +61,12 @@ export class DetailsForm {
 
   get isUnsaved(): boolean {
     return !isSame(this.#typed, this.#base.video);
+  }
+
+  /** Lets the typed texts outlast this tab. */
+  keepTexts(): void {
+    // The kept texts must go on naming the former version, until the person has decided.
+    if (!this.newer) keepDetails(this.#base.video.id, this.#typed, this.#base.video);
   }
 
   /** Takes the chapters of a new version, such as a cut. If somebody has typed a description, saving shows the conflict instead. */
@@ -137,6 +147,7 @@ export class DetailsForm {
         const sent = this.#typed;
         const { tag } = await changeVideo(id, patchOf(sent, this.#base.video), this.#base.tag, this.#generation);
         this.#base = { video: { ...this.#base.video, ...sent }, tag };
+        this.keepTexts();
         return;
       } catch (failure) {
         if (!isOutdated(failure) || attempt >= TRIES_MAX) throw failure;

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { untrack } from 'svelte';
+  import { onMount, untrack } from 'svelte';
   import { canBeCut, DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX, type Video, type VideoPatch } from '../../api/video';
   import Thumbnail from '../../video/cards/Thumbnail.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
@@ -8,6 +8,8 @@
   import { Attempt } from '../../api/attempt.svelte';
   import { formatBytes } from '../../lib/format';
   import { cutPath, editPath, watchPath } from '../../lib/routing/route';
+  import { connection } from '../../api/offline/connection.svelte';
+  import { forgetDetails, keepDetails, unsentDetails } from '../../api/offline/unsent-details';
   import { m } from '../../paraglide/messages';
   import { whoCanWatch } from '../../video/audience/who-can-watch';
   import { reportFailure, type VideoChanges } from './video-changes';
@@ -42,8 +44,16 @@
     queue.then(send).catch(reportFailure);
   });
 
+  onMount(() => {
+    const unsent = unsentDetails(first);
+    // Only the edit page can show both versions of a conflict.
+    if (unsent && !unsent.isOutdated) change(unsent.texts);
+    return connection.whenBack(save);
+  });
+
   function change(patch: VideoPatch): void {
     unsaved = { ...unsaved, ...patch };
+    keepDetails(first.id, { title: unsaved.title ?? video.title, description: unsaved.description ?? video.description }, video);
     hasSaved = false;
     clearTimeout(timer);
     timer = setTimeout(save, PAUSE_MS);
@@ -63,7 +73,9 @@
     const sent = unsaved;
     if (Object.keys(sent).length === 0) return;
     await saver.save([first], () => sent);
-    if (unsaved === sent) [unsaved, hasSaved] = [{}, true];
+    if (unsaved !== sent) return;
+    [unsaved, hasSaved] = [{}, true];
+    forgetDetails(first.id);
   }
 </script>
 

@@ -2,13 +2,16 @@
 
 import { audienceOf, type AudienceChoice } from '../../api/library/audiences';
 import { changeVideo } from '../../api/client';
-import { explain, RequestFailed, type Explanation } from '../../api/problem';
+import { explain, noAnswer, statusOf, type Explanation } from '../../api/problem';
 import type { Video, VideoPatch, Visibility } from '../../api/video';
 import { launch } from '../../lib/routing/launch';
 import { session } from '../../api/session.svelte';
 import { readChoice, saveChoice } from '../../lib/storage';
 import { site } from '../../components/branding/site.svelte';
 import { isWorthRetrying } from '../../video/transfer/upload-request';
+import { connection } from '../../api/offline/connection.svelte';
+import { keepDetails, unsentDetails } from '../../api/offline/unsent-details';
+import { oneAtATime } from '../../lib/one-at-a-time';
 
 export interface Details extends AudienceChoice {
   title: string;
@@ -19,6 +22,9 @@ const EMPTY: Details = { title: '', description: '', visibility: 'private', shar
 
 const PAUSE_MS = 600;
 const RETRY_MS = 3_000;
+
+/** One change can concern thousands of selected videos. */
+const inOrder = oneAtATime();
 
 /** Contains the person's id, because people share computers. */
 const lastVisibilityKey = (): string => `visibility ${session.user?.id ?? ''}`;
@@ -39,14 +45,17 @@ export class VideoDraft {
   details: Details = $state.raw(EMPTY);
   error: Explanation | null = $state.raw(null);
 
+  /** The person's own choices that the server does not have yet. */
+  edits: Partial<Details> = {};
+
   /** The server's details. */
   #saved: Details = $state.raw(EMPTY);
   #id: string | null = $state(null);
   #isSaving = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(title: string) {
-    this.details = { ...EMPTY, title, visibility: startingVisibility() };
+  constructor(title: string, visibility: Visibility = startingVisibility()) {
+    this.details = { ...EMPTY, title, visibility };
   }
 
   get isSaved(): boolean {
@@ -60,11 +69,13 @@ export class VideoDraft {
     void this.save();
   }
 
-  /** Continues with the details of a video that an earlier visit began to upload. */
+  /** Continues with the details of a video that the server has already. */
   load(video: Video): void {
     this.#id = video.id;
     this.#saved = { title: video.title, description: video.description, ...audienceOf(video) };
-    this.details = this.#saved;
+    const unsent = unsentDetails(video);
+    this.details = { ...this.#saved, ...(unsent?.isOutdated ? {} : unsent?.texts), ...this.edits };
+    void this.save();
   }
 
   /** Shows an audience that another part of the page has saved. */
@@ -78,6 +89,8 @@ export class VideoDraft {
   /** The video has entered a collection, where it starts as private. That is not the person's choice for later uploads. */
   becomePrivate(): void {
     const audience = { visibility: EMPTY.visibility, shared_with: EMPTY.shared_with };
+    delete this.edits.visibility;
+    delete this.edits.shared_with;
     this.#saved = { ...this.#saved, ...audience };
     this.details = { ...this.details, ...audience };
   }
@@ -88,10 +101,16 @@ export class VideoDraft {
     this.#saved = { ...this.#saved, description: '', shared_with: EMPTY.shared_with };
   }
 
-  change(part: Partial<Details>): void {
+  /** Unlike `change`, it neither saves nor decides the audience of later uploads. */
+  takeEdits(part: Partial<Details>): void {
     this.details = { ...this.details, ...part };
+    this.edits = { ...this.edits, ...part };
+  }
+
+  change(part: Partial<Details>): void {
+    this.takeEdits(part);
     if (part.visibility) saveChoice(lastVisibilityKey(), part.visibility);
-    this.#saveAfter(PAUSE_MS);
+    if (this.#id) this.#saveAfter(PAUSE_MS);
   }
 
   /** A video cannot be without a title. */
@@ -101,21 +120,32 @@ export class VideoDraft {
 
   async save(): Promise<void> {
     clearTimeout(this.#timer);
-    const [id, changes, sent] = [this.#id, this.#changes(), this.details];
-    if (!id || this.#isSaving || Object.keys(changes).length === 0) return;
+    if (!this.#id || this.isSaved) return;
+    keepDetails(this.#id, this.details, this.#saved);
+    if (this.#isSaving) return;
     this.#isSaving = true;
     this.error = null;
     try {
-      await changeVideo(id, changes, null);
-      this.#saved = { ...sent, title: changes.title ?? this.#saved.title };
+      await inOrder(() => this.#send());
       // Somebody may have gone on typing.
       if (!this.isSaved) this.#saveAfter(PAUSE_MS);
     } catch (error) {
-      const status = error instanceof RequestFailed ? error.problem.status : null;
-      if (isWorthRetrying(status)) this.#saveAfter(RETRY_MS);
+      if (isWorthRetrying(statusOf(error))) this.#saveAfter(RETRY_MS);
       else this.error = explain(error);
     }
     this.#isSaving = false;
+  }
+
+  async #send(): Promise<void> {
+    const id = this.#id;
+    const changes = this.#changes();
+    const sent = this.details;
+    if (!id || this.isSaved) return;
+    if (connection.isLost) throw noAnswer();
+    await changeVideo(id, changes, null);
+    this.#saved = { ...sent, title: changes.title ?? this.#saved.title };
+    keepDetails(id, this.details, this.#saved);
+    if (this.isSaved) this.edits = {};
   }
 
   #saveAfter(pause_ms: number): void {
