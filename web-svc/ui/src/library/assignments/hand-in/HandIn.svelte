@@ -15,7 +15,7 @@
   import type { HandedFile } from './handed-file.svelte';
   import HandedRow from './HandedRow.svelte';
   import OwnHandIns from './OwnHandIns.svelte';
-  import { submissionFor } from './submission.svelte';
+  import { FILES_MAX, submissionFor } from './submission.svelte';
 
   const { token }: { token: string } = $props();
 
@@ -27,7 +27,7 @@
   const { link, files, hasEnded, isSending } = $derived(submission);
   const ready = $derived(submission.at('chosen').filter((file) => submission.fits(file)));
   const done = $derived(submission.at('done').length);
-  const isComplete = $derived(done > 0 && done === files.length);
+  const isComplete = $derived(done > 0 && done === files.length && submission.leftOut.length === 0);
   const isFull = $derived(link?.bytes_left === 0);
   let input: HTMLInputElement | undefined = $state();
   let heading: HTMLElement | undefined = $state();
@@ -113,6 +113,9 @@
       </ul>
     {/if}
     <div class="outcome" role="status">
+      {#if submission.leftOut.length > 0}
+        {@render outcome(CircleAlert, m.hand_in_too_many({ max: FILES_MAX }), submission.leftOut.join(', '))}
+      {/if}
       {#if isComplete}
         {@render outcome(
           CircleCheck,

@@ -3,10 +3,11 @@
   import Icon from '../../../components/Icon.svelte';
   import ProgressBar from '../../../components/feedback/ProgressBar.svelte';
   import { formatBytes, formatBytesOf, formatPercent, formatRough } from '../../../lib/format';
+  import { statusOf } from '../../../api/problem';
   import { m } from '../../../paraglide/messages';
   import { timeLeft } from '../../../video/transfer/transfer';
   import { explainSetback, explainUpload } from '../../../video/transfer/upload-request';
-  import { statusOf, type HandedFile } from './handed-file.svelte';
+  import type { HandedFile } from './handed-file.svelte';
   import type { Submission } from './submission.svelte';
 
   interface Props {

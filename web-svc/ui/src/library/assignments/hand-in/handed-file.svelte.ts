@@ -1,25 +1,18 @@
 /** One file that somebody hands in. The link only permits uploading, so the video itself is never read. */
 
 import { deleteUpload } from '../../../api/client';
-import { RequestFailed } from '../../../api/problem';
+import { isGone, statusOf, RequestFailed } from '../../../api/problem';
 import { titleFromFileName } from '../../../api/video';
 import { addSample, rateOf, type Sample } from '../../../video/transfer/transfer';
 import { forgetUpload, hashStart, isSameFile, rememberUpload, type UnfinishedUpload } from '../../../video/transfer/unfinished-uploads';
 import { createUpload, findOffset, sendFile, type Transfer } from '../../../video/transfer/upload-request';
+import { haveSameBytes } from '../../../video/transfer/file-content';
 
 /** `interrupted` needs its file again. `failed` can be tried again, and `refused` cannot. */
 export type Stage = 'chosen' | 'waiting' | 'sending' | 'done' | 'interrupted' | 'failed' | 'refused';
 
 /** Stands for the person in the browser's list of unfinished uploads. */
 export const senderOf = (token: string): string => `hand-in ${token}`;
-
-export function statusOf(error: unknown): number | null {
-  return error instanceof RequestFailed ? error.problem.status : null;
-}
-
-export function isGone(error: unknown): boolean {
-  return [404, 410].includes(statusOf(error) ?? 0);
-}
 
 export class HandedFile {
   readonly name: string;
@@ -65,6 +58,8 @@ export class HandedFile {
   }
 
   async isOf(file: File): Promise<boolean> {
+    // A match then means that the file is left out.
+    if (this.#file && !['interrupted', 'failed'].includes(this.stage)) return haveSameBytes(this.#file, file);
     return isSameFile(file, { name: this.name, size_bytes: this.size_bytes, start_hash: await this.#startHash });
   }
 

@@ -1,18 +1,20 @@
 /** Everything that somebody hands in through one link. It lives as long as the tab, so that uploads go on. */
 
 import { api, bodyOf } from '../../../api/operations';
-import { explain, type Explanation } from '../../../api/problem';
+import { explain, type Explanation, isGone } from '../../../api/problem';
 import type { components } from '../../../api/schema';
 import { session } from '../../../api/session.svelte';
 import { toaster } from '../../../lib/toast.svelte';
 import { m } from '../../../paraglide/messages';
 import { listUploads } from '../../../video/transfer/unfinished-uploads';
 import { keepScreenOn } from '../../../video/transfer/wake-lock';
-import { HandedFile, isGone, senderOf, type Stage } from './handed-file.svelte';
+import { HandedFile, senderOf, type Stage } from './handed-file.svelte';
 
-const FILES_MAX = 100;
+export const FILES_MAX = 100;
 
 export class Submission {
+  /** The names of the files that did not fit into the list. */
+  leftOut: string[] = $state([]);
   link: components['schemas']['OpenHandInLink'] | null = $state.raw(null);
   hasEnded: boolean = $state(false);
   error: Explanation | null = $state.raw(null);
@@ -55,12 +57,13 @@ export class Submission {
 
   /** Interrupted uploads continue at once. New files wait for `submit`, because nobody can take them back. */
   async add(chosen: File[]): Promise<void> {
+    this.leftOut = this.leftOut.filter((name) => !chosen.some((file) => file.name === name));
     for (const file of chosen) {
       const matches = await Promise.all(this.files.map((known) => known.isOf(file)));
       const known = this.files[matches.indexOf(true)];
       if (known && ['interrupted', 'failed'].includes(known.stage)) known.takeFile(file);
       else if (known) toaster.show(m.upload_known({ count: 1 }));
-      else if (this.files.length >= FILES_MAX) toaster.show(m.hand_in_too_many({ max: FILES_MAX }));
+      else if (this.files.length >= FILES_MAX) this.leftOut.push(file.name);
       else this.files = [...this.files, new HandedFile(this.#token, file)];
     }
     await this.#sendAll();
