@@ -24,7 +24,6 @@ export type EntryQuery = NonNullable<paths['/api/v1/collections/{id}/videos']['g
 
 /** The server's limit for the videos of one change. */
 export const SELECTION_MAX = 1_000;
-const OWN_MAX = 1_000;
 
 /** The address of the small preview image. Null if no video of the collection plays. */
 export function coverUrl({ poster }: Collection): string | null {
@@ -35,16 +34,10 @@ export function listCollections(query: CollectionQuery, signal?: AbortSignal): P
   return bodyOf(api.GET('/api/v1/collections', { params: { query }, signal }));
 }
 
-/** The first 1,000 collections of a list, which is enough for those of one person. */
+/** All collections of a list, each one once. */
 export async function listOwnCollections(query: CollectionQuery): Promise<Collection[]> {
-  const found = new Map<string, Collection>();
-  let cursor: string | undefined;
-  do {
-    const page = await listCollections({ ...query, cursor, limit: 100 });
-    for (const collection of page.items) found.set(collection.id, collection);
-    cursor = page.next_cursor ?? undefined;
-  } while (cursor && found.size < OWN_MAX);
-  return [...found.values()];
+  const listed = await listAll((cursor) => listCollections({ ...query, cursor, limit: 100 }));
+  return [...new Map(listed.map((collection) => [collection.id, collection])).values()];
 }
 
 /** The share dialog saves while it closes, so the next page could otherwise show the former audience. */
