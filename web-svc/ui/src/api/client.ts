@@ -1,7 +1,6 @@
 /** Typed requests to web-svc on the same origin. */
 
 import { launch, launchHeaders } from '../lib/routing/launch';
-import { captionWarnings } from './captions/caption-warnings';
 import { whileBusy } from './overload';
 import { noAnswer, parseProblem, RequestFailed } from './problem';
 import type { components, paths } from './schema';
@@ -159,16 +158,16 @@ export interface NewCaption {
 }
 
 /**
- * Adds captions; returns sentences about everything that was left out of the file or guessed. With `etag`, it replaces only that
+ * Adds captions. The answer has warnings about everything that was left out or guessed. With `etag`, it replaces only that
  * version, and otherwise fails with status 412.
  */
-export async function putCaption(id: string, caption: NewCaption, etag?: string): Promise<string[]> {
+export async function putCaption(id: string, caption: NewCaption, etag?: string): Promise<Caption> {
   const { of = 'captions', language, kind = 'subtitles', label } = caption;
   const params = new URLSearchParams({ kind });
   if (label) params.set('label', label);
   const url = captionUrl(id, language, of) + (of === 'captions' ? `?${params}` : '');
   const response = await request(forVersion(url, caption.generation), { method: 'PUT', headers: ifMatch(etag), body: caption.file });
-  return captionWarnings((await response.json()) as Caption);
+  return (await response.json()) as Caption;
 }
 
 /** The captions of one language at one moment. */

@@ -1,8 +1,9 @@
 /** Reactive state of who is signed in. One per page, like the cookie behind it. */
 
-import { getSession, setUp, signIn, signOut, type SessionState, type User } from './accounts/accounts';
+import type { SessionState, User } from './accounts/accounts';
+import { acceptInvitation, getSession, setUp, signIn, signOut } from './accounts/signing-in';
 import { whenSignedOut } from './client';
-import { acceptInvitation, type NewAccount } from './accounts/invitations';
+import type { NewAccount } from './accounts/invitations';
 
 const RETRY_MS = 5_000;
 

@@ -1,5 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { changeUser, endSession, getSession, listUsers, signIn } from '../../src/api/accounts/accounts';
+import { changeUser, endSession, listUsers } from '../../src/api/accounts/accounts';
+import { getSession, signIn } from '../../src/api/accounts/signing-in';
 import { isAborted, whenSignedOut } from '../../src/api/client';
 import { listComments } from '../../src/api/library/comments';
 import { api } from '../../src/api/operations';

@@ -1,4 +1,4 @@
-/** Accounts: who is signed in and where, people, and API tokens. */
+/** Accounts: people, their sessions, and API tokens. */
 
 import { m } from '../../paraglide/messages';
 import { api, bodyOf, patiently } from '../operations';
@@ -35,20 +35,6 @@ export const SCOPES: { value: Scope; name(): string }[] = [
   { value: 'admin', name: m.account_scope_admin },
 ];
 
-export function getSession(): Promise<SessionState> {
-  return bodyOf(api.GET('/api/v1/session'));
-}
-
-export function signIn(name: string, password: string, code?: string): Promise<SessionState> {
-  return bodyOf(api.POST('/api/v1/session', { body: { name, password, code } }));
-}
-
-/** Returns the page at which the person signs out of the identity provider, too, if there is one. */
-export async function signOut(): Promise<string | null> {
-  const { response } = await api.DELETE('/api/v1/session');
-  return response.headers.get('provider-sign-out');
-}
-
 export async function listSessions(): Promise<Session[]> {
   return (await bodyOf(api.GET('/api/v1/sessions'))).items;
 }
@@ -60,11 +46,6 @@ export async function endSession(id: string): Promise<void> {
   } catch (error) {
     if (!(error instanceof RequestFailed && error.problem.status === 404)) throw error;
   }
-}
-
-/** Creates the first administrator. Without a token, the server accepts this only from its own machine. */
-export function setUp(name: string, password: string, token: string | null): Promise<SessionState> {
-  return bodyOf(api.POST('/api/v1/setup', { body: token ? { token, name, password } : { name, password } }));
 }
 
 export async function listUsers(q = '', limit?: number): Promise<User[]> {
@@ -128,13 +109,6 @@ export function explainSignIn(error: unknown): Explanation {
   }
   if (status === 429) return tooManyTries();
   return explain(error);
-}
-
-/** Two letters that stand for a person in place of a picture. */
-export function initials(name: string): string {
-  const words = name.split(/[\s._-]+/).filter(Boolean);
-  const letters = words.length > 1 ? words.map((word) => Array.from(word)[0]) : Array.from(words[0] ?? '');
-  return letters.slice(0, 2).join('').toUpperCase();
 }
 
 /** A person or a group with which a video can be shared. */

@@ -1,8 +1,8 @@
 /** Invitations: addresses with which people create their own account. */
 
 import { m } from '../../paraglide/messages';
-import type { Role, SessionState } from './accounts';
-import { api, bodyOf, patiently } from '../operations';
+import type { Role } from './accounts';
+import { api, bodyOf } from '../operations';
 import { explain, RequestFailed, type Explanation } from '../problem';
 import type { components } from '../schema';
 
@@ -33,11 +33,6 @@ export function getInvitation(token: string): Promise<InvitationView> {
 export async function findFreeName(token: string, name: string): Promise<string> {
   const invitation = await bodyOf(api.GET('/api/v1/invitations/{token}', { params: { path: { token }, query: { name } } }));
   return invitation.free_name ?? name;
-}
-
-/** Creates the account and signs in. */
-export function acceptInvitation(token: string, account: NewAccount): Promise<SessionState> {
-  return bodyOf(api.POST('/api/v1/invitations/{token}', { params: { path: { token } }, body: account, fetch: patiently }));
 }
 
 export function isEnded(error: unknown): boolean {

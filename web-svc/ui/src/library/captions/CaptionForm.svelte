@@ -3,10 +3,11 @@
   import type { NewCaption } from '../../api/client';
   import { explain, RequestFailed, type Explanation } from '../../api/problem';
   import { inLanguage, languageOfFile, languages, languageName } from '../../api/captions/caption-names';
+  import { captionWarnings } from '../../api/captions/caption-warnings';
   import { formatBytes } from '../../lib/format';
   import { Attempt } from '../../api/attempt.svelte';
   import { m } from '../../paraglide/messages';
-  import { CAPTION_BYTES_MAX, LABEL_CHARS_MAX, textsOf, type TextKind, type Video } from '../../api/video';
+  import { CAPTION_BYTES_MAX, LABEL_CHARS_MAX, textsOf, type Caption, type TextKind, type Video } from '../../api/video';
   import { WORDS } from './text-words';
 
   interface Props {
@@ -14,8 +15,8 @@
     of: TextKind;
     /** The language that is chosen at first, instead of the person's own. */
     suggested?: string;
-    /** Returns what the person should know about the file although it was taken. */
-    onAdd(caption: NewCaption): Promise<string[]>;
+    /** Returns the stored captions with their warnings. */
+    onAdd(caption: NewCaption): Promise<Caption>;
     onDone(): void;
   }
   const { video, of, suggested, onAdd, onDone }: Props = $props();
@@ -50,7 +51,7 @@
     const chosen = file;
     if (!chosen) return;
     const isAdded = await sending.run(async () => {
-      warnings = await onAdd({ of, language, label: label.trim(), kind: forDeaf ? 'captions' : 'subtitles', file: chosen });
+      warnings = captionWarnings(await onAdd({ of, language, label: label.trim(), kind: forDeaf ? 'captions' : 'subtitles', file: chosen }));
     }, explainFile);
     if (isAdded && warnings.length === 0) onDone();
   }

@@ -1,6 +1,7 @@
 /** Tells the server the language of the page, because the person's mails use it. */
 
-import { changeUser, type User } from '../../api/accounts/accounts';
+import type { User } from '../../api/accounts/accounts';
+import { api } from '../../api/operations';
 import { language } from '../../lib/language.svelte';
 
 let told = '';
@@ -13,5 +14,5 @@ export function rememberLanguage(user: User, shown: string): void {
   if (news === told || (!told && user.language === shown)) return;
   told = news;
   // The next visit tries again.
-  changeUser(user.id, { language: shown }).catch(() => undefined);
+  api.PATCH('/api/v1/users/{id}', { params: { path: { id: user.id } }, body: { language: shown } }).catch(() => undefined);
 }

@@ -109,10 +109,10 @@ export class WatchedVideo {
     this.#set(await choosePoster(this.#id, choice, generation));
   }
 
-  async addCaption(caption: NewCaption): Promise<string[]> {
-    const warnings = await putCaption(this.#id, caption);
+  async addCaption(caption: NewCaption): Promise<Caption> {
+    const added = await putCaption(this.#id, caption);
     await this.renew();
-    return warnings;
+    return added;
   }
 
   /** Returns a function that restores the captions. The server keeps no deleted ones, so the page keeps their file. */

@@ -1,7 +1,7 @@
 <!-- Joins the account that a launch has created with the person's own. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { signOut } from '../../../api/accounts/accounts';
+  import { signOut } from '../../../api/accounts/signing-in';
   import { describeLaunch, joinPlatform } from '../../../api/site/lti';
   import { hasStatus } from '../../../api/accounts/mail';
   import Notice from '../../../components/feedback/Notice.svelte';
