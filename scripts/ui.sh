@@ -4,7 +4,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 cd web-svc/ui || exit
 
 readonly SOURCES=(public messages project.inlang/settings.json index.html package-lock.json vite.config.ts compression.ts
-  head-start.ts translations.ts manual.ts ../../docs)
+  chunks.ts head-start.ts translations.ts manual.ts ../../docs)
 readonly WITHOUT_GENERATED=(\( -path src/paraglide -o -name schema.d.ts \) -prune -o)
 
 if [ "${1:-}" = --sources ]; then

@@ -1,6 +1,7 @@
 import { paraglideVitePlugin } from '@inlang/paraglide-js';
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { defineConfig } from 'vite';
+import { GROUPS, withoutUnusedDialog } from './chunks.ts';
 import { compression } from './compression.ts';
 import { headStart } from './head-start.ts';
 import { MANUAL, manual } from './manual.ts';
@@ -15,6 +16,7 @@ export default defineConfig({
     translations(),
     manual(),
     svelte(),
+    withoutUnusedDialog(),
     headStart(),
     compression(),
   ],
@@ -28,20 +30,7 @@ export default defineConfig({
     // The licences of bundled packages have to be published with them.
     license: { fileName: 'licenses.md' },
     modulePreload: { polyfill: false },
-    rolldownOptions: {
-      // Without groups, the first visit of a video would load sixty small files.
-      // A group also takes the imports of its modules, unless an earlier group has them.
-      output: {
-        codeSplitting: {
-          groups: [
-            { name: 'first', tags: ['$initial'] },
-            { name: 'common', test: /paraglide|node_modules\/lucide|src\/(api|lib)\/|components\/(Dialog|Question)\./, minShareCount: 4 },
-            { name: 'watch', test: /src\/app\/watch\/Watch\.svelte|src\/video\/player\/(PlayerError\.svelte|chapters|captions\/caption-cues)/ },
-            { name: 'engine', test: /src\/video\/player\/(engine|loader)\./ },
-          ],
-        },
-      },
-    },
+    rolldownOptions: { output: { codeSplitting: { groups: GROUPS } } },
   },
   server: {
     fs: { allow: ['.', MANUAL] },
