@@ -67,6 +67,12 @@ export function noAnswer(): RequestFailed {
   });
 }
 
+/** Returns true if an answer broke off while the caller read its body. Each browser has its own text for that. */
+export function isBrokenAnswer(error: unknown): boolean {
+  if (error instanceof DOMException) return error.name === 'TimeoutError';
+  return error instanceof TypeError && /failed to fetch$|network ?error|load failed|(input|body) stream/i.test(error.message);
+}
+
 /** The server writes English texts. In other languages, the page has its own, which are less detailed. */
 export function readsServerTexts(): boolean {
   return language.current === 'en';
@@ -111,9 +117,7 @@ export function explain(error: unknown): Explanation {
     const why = isReadable && detail && detail !== title ? detail : null;
     return { what, why, todo: adviceFor(status, type), reference: instance ?? null };
   }
-  // The time limit of a request also covers its body, which the caller reads.
-  const isTimeout = error instanceof DOMException && error.name === 'TimeoutError';
-  if (isTimeout || (error instanceof TypeError && isOffline())) return explain(noAnswer());
+  if (isBrokenAnswer(error)) return explain(noAnswer());
   const why = error instanceof Error ? error.message : String(error);
   return { what: m.errors_page(), why, todo: m.errors_do_reload_page(), reference: null };
 }
