@@ -116,14 +116,16 @@ test('a dropped folder becomes a collection, takes more files, and says which ar
   await expect(button(page, 'Choose files')).toBeVisible();
   await teacher.picture('upload-empty');
   await dropFromDisk(teacher, path.dirname(first));
+  await page.getByText('1 caption file was refused.').click(CHECKED);
   await expect(page.getByText('The captions Day 1.srt were not added.')).toBeVisible(CHECKED);
   const id = (await page.getByRole('main').getByRole('link', { name: 'Trip' }).getAttribute('href')).split('/').pop();
 
-  await test.step('the same file is skipped, and its copy can be deleted', async () => {
+  await test.step('the same file is skipped, and a copy can be sent and deleted', async () => {
     await teacher.visit(`/upload?collection=${id}`);
     await expect(page.getByText('In the collection Trip')).toBeVisible();
     await chooseWith(button(page, 'Choose files'), [first, await write('Copy.mp4', await readFile(first))]);
-    await expect(page.getByText('1 file is already in the collection.')).toBeVisible();
+    await expect(page.getByText('Everything was there already')).toBeVisible();
+    await button(page.locator('li', { hasText: 'Copy.mp4 was there already.' }), 'Upload it anyway').click();
     await expect(page.getByText('This file is already there.')).toBeVisible(CHECKED);
     expect(await videosOf(teacher, id)).toMatchObject([
       { title: 'Day 1', visibility: 'private' },

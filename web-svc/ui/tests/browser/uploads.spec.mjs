@@ -20,11 +20,12 @@ const test = base.extend({
     await use(session);
   },
 
-  /** Writes a file, by default a video, and returns its path. */
+  /** Writes a file, by default a video that differs from all others, and returns its path. */
   write: async ({ installation }, use) => {
+    let padding_bytes = 100_000;
     await use(async (name, content) => {
       const file = path.join(installation.dir, name);
-      await writeFile(file, content ?? (await paddedClip(100_000)));
+      await writeFile(file, content ?? (await paddedClip(padding_bytes++)));
       return file;
     });
   },

@@ -1,14 +1,6 @@
-import { afterEach, describe, expect, it, vi } from 'vitest';
-import { toaster } from '../../src/lib/toast.svelte';
+import { describe, expect, it } from 'vitest';
 import { mayBeVideo, takeDropped } from '../../src/video/transfer/dropped-files';
 import { hashStart, isSameFile } from '../../src/video/transfer/unfinished-uploads';
-import type { UploadItem } from '../../src/app/upload/upload-item.svelte';
-import { ITEMS_MAX, uploadQueue } from '../../src/app/upload/upload-queue.svelte';
-
-// The upload queue calls this function when it is imported, but Node.js does not have it.
-vi.hoisted(() => vi.stubGlobal('addEventListener', () => undefined));
-
-afterEach(() => vi.unstubAllGlobals());
 
 describe('files of a dropped folder', () => {
   it('are uploaded if they may be videos', () => {
@@ -19,27 +11,21 @@ describe('files of a dropped folder', () => {
     for (const name of ['Thumbs.db', 'notes.txt', 'photo.jpg', '._clip.mkv']) expect(mayBeVideo(name), name).toBe(false);
   });
 
-  it('are uploaded even if others cannot be read, which are counted', async () => {
+  it('are uploaded even if others cannot be read, which are named', async () => {
     const fail = (_: unknown, reject: (error: Error) => void): void => reject(new Error('no permission'));
     const file = (name: string) => ({ isFile: true, name, file: (resolve: (file: File) => void) => resolve(new File([], name)) });
     const folder = (...batches: object[][]) => ({
+      name: 'Trip',
       createReader: () => ({ readEntries: (resolve: (entries: object[]) => void) => resolve(batches.shift() ?? []) }),
     });
     const locked = { isFile: true, name: 'locked.mp4', file: fail };
-    const lockedFolder = { createReader: () => ({ readEntries: fail }) };
-    const dropped = folder([file('a.mp4'), locked, { ...locked, name: 'locked.txt' }], [lockedFolder, folder([file('b.mp4')])]);
+    const lockedFolder = { name: 'Locked', createReader: () => ({ readEntries: fail }) };
+    const dropped = folder([file('a.mp4'), locked, { ...locked, name: '.locked' }], [lockedFolder, folder([file('b.mp4')])]);
     const items = [{ kind: 'file', webkitGetAsEntry: () => dropped }];
     const { files, unreadable } = await takeDropped({ items } as unknown as DataTransfer)();
     expect(files.map(({ name }) => name)).toEqual(['a.mp4', 'b.mp4']);
-    expect(unreadable).toBe(2);
+    expect(unreadable).toEqual(['Trip/locked.mp4', 'Trip/Locked']);
   });
-});
-
-it('one message says how many files did not fit and how many could not be read', async () => {
-  const other = { isOf: () => Promise.resolve(false) } as unknown as UploadItem;
-  uploadQueue.items = Array.from({ length: ITEMS_MAX }, () => other);
-  await uploadQueue.add([new File([], 'a.mp4')], 2);
-  expect(toaster.current?.text).toMatch(/1 file was left out\. 2 files or folders could not be read/);
 });
 
 it('a file is recognised by its content, whatever its name and date', async () => {

@@ -24,7 +24,7 @@ it('captions go to the video with their name, one file per language', () => {
   const captions = ['1.srt', '1.en.forced.srt', '1.en.srt', '1.5.pt_BR.vtt', '1.5.hi.srt', '1.5.de.hi.srt', '1.7.srt', 'other/1.srt'];
   const { described, strayCaptions } = group(['1.mp4', '1.5.mp4', ...captions].map((name) => `A/${name}`));
   expect(described[0]?.videos).toEqual(['1.mp4, und subtitles, en subtitles', '1.5.mp4, de captions, hi subtitles, pt-br subtitles']);
-  expect(strayCaptions).toBe(3);
+  expect(strayCaptions).toHaveLength(3);
 });
 
 it('the words that all names begin with are the suggested title', () => {

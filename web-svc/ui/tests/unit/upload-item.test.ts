@@ -5,6 +5,7 @@ import { UploadItem } from '../../src/app/upload/upload-item.svelte';
 import { createUpload, sendFile } from '../../src/video/transfer/upload-request';
 
 vi.mock('../../src/video/transfer/upload-request', async (original) => ({ ...(await original<object>()), createUpload: vi.fn(), sendFile: vi.fn() }));
+vi.mock('../../src/app/upload/queue/copies', () => ({ findCopies: async () => [] }));
 
 afterEach(() => {
   vi.unstubAllGlobals();
@@ -37,7 +38,7 @@ it('an upload starts again if it expired in the queue, but not if somebody delet
     events.onError(new RequestFailed({ type: 'about:blank', title: '', status: 404 }));
     return { pause: () => undefined, retryNow: () => undefined };
   });
-  const item = UploadItem.of(new File(['film'], 'a.mp4'));
+  const item = UploadItem.of({ file: new File(['film'], 'a.mp4'), captions: [], collection: null, folder: null });
   await item.create();
   vi.setSystemTime(Date.now() + 25 * 3_600_000);
   await item.send();

@@ -43,8 +43,7 @@
     const code = await loadOrExplain(() => import('../upload/upload-queue.svelte'));
     if (!code) return;
     navigation.go(uploadPath(collection));
-    const { files, paths, unreadable } = await readFiles();
-    await code.uploadQueue.add(files, unreadable, { paths, collection });
+    await code.uploadQueue.add(readFiles(), collection);
   }
 </script>
 

@@ -17,11 +17,15 @@
 
   let input: HTMLInputElement | undefined = $state();
 
+  export function browseFolder(): void {
+    input?.click();
+  }
+
   function takeFolder(): void {
     const files = [...(input?.files ?? [])];
     // The same folder can be picked again only after the field has forgotten it.
     if (input) input.value = '';
-    void queue.add(files, 0, { collection });
+    void queue.add({ files }, collection);
   }
 </script>
 
@@ -33,7 +37,7 @@
     <p>{m.upload_drop_hint()}</p>
     <div class="buttons">
       <button class="button primary" type="button" onclick={onBrowse}><Icon icon={Film} />{m.upload_choose()}</button>
-      <button class="button" type="button" onclick={() => input?.click()}><Icon icon={FolderOpen} />{m.collect_choose_folder()}</button>
+      <button class="button" type="button" onclick={browseFolder}><Icon icon={FolderOpen} />{m.collect_choose_folder()}</button>
       <a class="button" href={recordPath(collection)}><Icon icon={Video} />{m.shell_record()}</a>
     </div>
     {#if !collection && !launch.token}<p>{m.collect_folder_hint()}</p>{/if}
@@ -41,9 +45,9 @@
 {:else}
   <div class="more">
     <button class="drop" type="button" onclick={onBrowse}>
-      <Icon icon={Plus} /><span class="with-mouse">{m.upload_more()}</span><span class="with-touch">{m.upload_choose()}</span>
+      <Icon icon={Plus} />{m.upload_choose()}
     </button>
-    <button class="drop" type="button" onclick={() => input?.click()}><Icon icon={FolderOpen} />{m.collect_choose_folder()}</button>
+    <button class="drop" type="button" onclick={browseFolder}><Icon icon={FolderOpen} />{m.collect_choose_folder()}</button>
     <a class="drop" href={recordPath(collection)}><Icon icon={Video} />{m.shell_record()}</a>
   </div>
 {/if}

@@ -8,10 +8,14 @@
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
   import ProgressBar from '../../components/feedback/ProgressBar.svelte';
-  import { formatAbout, formatBytes } from '../../lib/format';
   import { launch } from '../../lib/routing/launch';
   import { watchPath } from '../../lib/routing/route';
   import { session } from '../../api/session.svelte';
+  import Lacking from './list/Lacking.svelte';
+  import LeftOut from './list/LeftOut.svelte';
+  import ListHead from './list/ListHead.svelte';
+  import { ROWS_STEP, sectionsOf } from './list/sections';
+  import { tallyOf } from './queue/tally';
   import { m } from '../../paraglide/messages';
   import { describeOwn } from '../../video/audience/who-can-watch';
   import Gate from '../../components/feedback/Gate.svelte';
@@ -21,7 +25,6 @@
   import { destinations, loadDestination } from './collect/destinations.svelte';
   import DropZone from './DropZone.svelte';
   import { CAPTION_TYPES, VIDEO_TYPES } from '../../video/transfer/dropped-files';
-  import { timeLeft } from '../../video/transfer/transfer';
   import UploadDetails from './UploadDetails.svelte';
   import type { UploadItem } from './upload-item.svelte';
   import { uploadQueue as queue } from './upload-queue.svelte';
@@ -44,6 +47,7 @@
   let width_px = $state(0);
   const isWide = $derived(width_px >= WIDE_PX);
   let input: HTMLInputElement | undefined = $state();
+  let dropZone: { browseFolder(): void } | undefined = $state();
   let list: HTMLElement | undefined = $state();
   /** The interrupted upload for which a file is being chosen. */
   let resumed: UploadItem | null = null;
@@ -53,46 +57,29 @@
   let opened: UploadItem[] = $state.raw([]);
   let isOpen = $state(false);
 
-  const { items, unfinished } = $derived(queue);
+  let rowsMax = $state(ROWS_STEP);
+
+  const { unfinished } = $derived(queue);
+  const items = $derived(collection ? queue.items.filter((item) => item.collection === collection) : queue.items);
+  const tally = $derived(collection ? tallyOf(items) : queue.tally);
+  const sections = $derived(sectionsOf(items, tally, rowsMax));
+  const rows = $derived([...sections.values()].flat());
   const editable = $derived(items.filter((item) => !item.isRefused));
+  const editableSet = $derived(new Set(editable));
   const selected = $derived.by(() => {
-    const left = chosen.filter((item) => editable.includes(item));
+    const left = chosen.filter((item) => editableSet.has(item));
     return left.length === 0 && isWide ? editable.slice(0, 1) : left;
   });
-  const edited = $derived(isWide ? selected : opened.filter((item) => editable.includes(item)));
+  const selectedSet = $derived(new Set(selected));
+  const edited = $derived(isWide ? selected : opened.filter((item) => editableSet.has(item)));
   const detailsTitle = $derived(edited.length > 1 ? m.upload_details_of({ count: edited.length }) : m.upload_details());
   const next = $derived(items.find((item) => item.stage === 'waiting'));
-  const settled = $derived(items.filter((item) => item.isRefused || ['ready', 'failed'].includes(item.video?.state ?? '')));
 
   /** The collections of this page, as one text, so that it only changes when they do. */
-  const homeIds = $derived([...new Set([collection, ...items.map((item) => item.collection)])].filter(Boolean).join());
-  const homes = $derived(homeIds.split(',').flatMap((id) => destinations.get(id) ?? []));
-  const homeless = $derived((selected.length > 1 ? selected : editable).filter((item) => !item.collection));
+  const homeIds = $derived([...new Set([collection, ...rows.map((item) => item.collection)])].filter(Boolean).sort().join());
+  const homeless = $derived((selected.length > 1 ? selected : editable).filter((item) => !item.collection && !item.folder));
   let missing: string[] = $state.raw([]);
   const isForbidden = $derived(collection !== undefined && (missing.includes(collection) || destinations.get(collection)?.can_manage === false));
-
-  const failed = $derived(items.filter((item) => item.video?.state === 'failed').length);
-  const received = $derived(items.filter((item) => item.stage === 'received').length - failed);
-
-  const heading = $derived.by(() => {
-    if (queue.isPaused) return m.upload_all_paused({ count: unfinished.length });
-    if (unfinished.length > 0) return m.upload_sending({ count: unfinished.length });
-    if (received > 0) return m.upload_done({ count: received });
-    if (failed > 0) return m.upload_some_failed({ count: failed });
-    const interrupted = items.filter((item) => item.stage === 'interrupted').length;
-    return interrupted > 0 ? m.upload_to_continue({ count: interrupted }) : m.upload_none();
-  });
-
-  const summary = $derived.by(() => {
-    if (unfinished.length === 0 && failed > 0) return received > 0 ? m.upload_some_failed({ count: failed }) : '';
-    if (unfinished.length === 0) return items.some((item) => item.stage === 'received') && !launch.token ? m.upload_may_close() : '';
-    if (unfinished.some((item) => item.isOffline)) return m.upload_offline();
-    if (unfinished.some((item) => item.setback)) return m.upload_held_up();
-    if (queue.rest_bytes === 0) return m.upload_checking_all();
-    const left_ms = timeLeft(queue.rest_bytes, queue.bytes_per_s);
-    const parts = [m.upload_rest({ size: formatBytes(queue.rest_bytes) }), left_ms && formatAbout(left_ms), m.upload_keep_open()];
-    return parts.filter(Boolean).join(' · ');
-  });
 
   $effect(() => {
     if (session.mayUpload) void queue.restore();
@@ -110,7 +97,7 @@
       if (error instanceof RequestFailed && [400, 403, 404].includes(error.problem.status)) missing = [...missing, id];
     }
     // The other videos show the audience of the collection itself.
-    for (const item of items) {
+    for (const item of rows) {
       if (item.collection !== id || !item.latest || !describeOwn(item.latest)) continue;
       item.latest = await getVideo(item.latest.id).then(({ video }) => video, () => null);
     }
@@ -125,7 +112,7 @@
     const files = [...(input?.files ?? [])];
     // The same file can be picked again only after the field has forgotten it.
     if (input) input.value = '';
-    void (resumed ? queue.resume(resumed, files) : queue.add(files, 0, { collection }));
+    void (resumed ? queue.resume(resumed, files) : queue.add({ files }, collection));
     resumed = null;
   }
 
@@ -133,9 +120,9 @@
   function select(item: UploadItem, event: MouseEvent): void {
     if (event.ctrlKey || event.metaKey) return toggle(item);
     if (!isWide && !event.shiftKey) return open([item]);
-    const from = editable.indexOf(selected.at(-1) ?? item);
-    const to = editable.indexOf(item);
-    chosen = event.shiftKey ? editable.slice(Math.min(from, to), Math.max(from, to) + 1) : [item];
+    const from = Math.max(0, rows.indexOf(selected.at(-1) ?? item));
+    const to = rows.indexOf(item);
+    chosen = event.shiftKey ? rows.slice(Math.min(from, to), Math.max(from, to) + 1) : [item];
   }
 
   /** The details beside the list have the next steps, so they must not show another video. */
@@ -153,14 +140,14 @@
   }
 
   async function remove(item: UploadItem): Promise<void> {
-    const index = items.indexOf(item);
+    const index = rows.indexOf(item);
     if (item.isRefused) queue.clear([item]);
-    else queue.cancel(item);
+    else queue.cancel([item]);
     isOpen = false;
     await tick();
     // The focus was on a button that is gone.
-    const rows = [...(list?.querySelectorAll<HTMLElement>('button.title') ?? [])];
-    (rows[index] ?? rows.at(-1) ?? input)?.focus({ preventScroll: true });
+    const titles = [...(list?.querySelectorAll<HTMLElement>('button.title') ?? [])];
+    (titles[index] ?? titles.at(-1) ?? input)?.focus({ preventScroll: true });
   }
 </script>
 
@@ -183,18 +170,16 @@
         <p>{m.collect_forbidden_hint()}</p>
         <a class="button" href="/upload">{m.collect_without()}</a>
       </EmptyState>
-    {:else if items.length === 0}
+    {:else if items.length === 0 && queue.reading === 0}
       <div>
-        {#each homes as home (home.id)}<Destination collection={home} hasUploads={false} />{/each}
+        {@render destination(collection, false)}
+        <LeftOut {collection} />
         <DropZone isLarge {collection} onBrowse={() => browse()} />
       </div>
     {:else}
-      <section aria-label={m.upload_list()}>
+      <section aria-label={m.upload_list()} bind:this={list}>
         <div class="total">
-          <div>
-            <h1>{heading}</h1>
-            <p class="muted number">{summary}</p>
-          </div>
+          <div><ListHead {tally} /></div>
           {#if editable.length > 1}
             {@const isAll = selected.length === editable.length}
             {@render action(ListChecks, isAll ? m.upload_select_none() : m.upload_select_all(), () => (chosen = isAll ? [] : editable))}
@@ -203,33 +188,39 @@
             {@render action(Pencil, m.upload_edit_selected({ count: selected.length }), () => open(selected))}
           {:else if queue.isPaused}
             {@render action(Play, m.upload_continue_all(), () => queue.continue(unfinished))}
+            {#if tally.waiting.length > 1}{@render action(X, m.upload_cancel_all(), () => queue.cancel(tally.waiting))}{/if}
           {:else if unfinished.length > 0}
             {@render action(Pause, m.upload_pause_all(), () => queue.pauseAll())}
-          {:else if settled.length > 0}
-            {@render action(X, m.upload_clear(), () => queue.clear(settled))}
+          {:else if tally.arrived.length > 0 && !queue.isBusy}
+            {@render action(X, m.upload_clear(), () => queue.clear(tally.arrived))}
           {/if}
-          <div class={['total-progress', { away: unfinished.length === 0 }]}><ProgressBar label={heading} share={queue.share} /></div>
+          <div class={['total-progress', { away: unfinished.length === 0 }]}><ProgressBar label={m.upload_title()} share={queue.share} /></div>
         </div>
-        {#each homes as home (home.id)}
-          <Destination collection={home} hasUploads={items.some((item) => item.collection === home.id)} />
+        <Lacking {tally} onBrowse={() => browse()} onBrowseFolder={() => dropZone?.browseFolder()} />
+        <LeftOut {collection} />
+        {#each sections as [key, section] (key)}
+          {#if key === null && homeless.length > 1 && !launch.token}<CollectOffer items={homeless} />{/if}
+          {@render destination(key, true)}
+          <ul class={{ several: selected.length > 1 }}>
+            {#each section as item (item.key)}
+              <UploadRow
+                {item}
+                isNext={item === next}
+                isSelected={selectedSet.has(item)}
+                hasCheckbox={editable.length > 1}
+                onSelect={(event) => select(item, event)}
+                onToggle={() => toggle(item)}
+                onCopied={() => showCopied(item)}
+                onChooseFile={() => browse(item)}
+                onRemove={() => void remove(item)}
+              />
+            {/each}
+          </ul>
         {/each}
-        {#if homeless.length > 1 && !launch.token}<CollectOffer items={homeless} />{/if}
-        <ul class={{ several: selected.length > 1 }} bind:this={list}>
-          {#each items as item (item.key)}
-            <UploadRow
-              {item}
-              isNext={item === next}
-              isSelected={selected.includes(item)}
-              hasCheckbox={editable.length > 1}
-              onSelect={(event) => select(item, event)}
-              onToggle={() => toggle(item)}
-              onCopied={() => showCopied(item)}
-              onChooseFile={() => browse(item)}
-              onRemove={() => void remove(item)}
-            />
-          {/each}
-        </ul>
-        <DropZone {collection} onBrowse={() => browse()} />
+        {#if items.length > rowsMax}
+          <button class="button" type="button" onclick={() => (rowsMax += ROWS_STEP)}>{m.desk_show_more({ count: items.length - rowsMax })}</button>
+        {/if}
+        <DropZone bind:this={dropZone} {collection} onBrowse={() => browse()} />
       </section>
       {#if isWide && edited.length > 0}
         <aside class={['details', { beside: items.length > SHORT_LIST }]} aria-label={m.upload_details()}>
@@ -263,9 +254,14 @@
   </Dialog>
 {/if}
 
+{#snippet destination(id: string | null | undefined, hasUploads: boolean)}
+  {@const home = id ? destinations.get(id) : undefined}
+  {#if home}<Destination collection={home} {hasUploads} />{/if}
+{/snippet}
+
 {#snippet saved()}
   <span class="saved" role="status">
-    {#if edited.every((item) => item.draft.isSaved)}<Icon icon={Check} small />{m.upload_saved()}{:else}{m.upload_saving()}{/if}
+    {#if edited.every((item) => !item.id || item.draft.isSaved)}<Icon icon={Check} small />{m.upload_saved()}{:else}{m.upload_saving()}{/if}
   </span>
 {/snippet}
 
@@ -333,11 +329,6 @@
     min-width: 0;
   }
 
-  /* Keeps its room when there is nothing to say. */
-  .total p {
-    min-height: 1lh;
-  }
-
   .total > .total-progress {
     flex: 1 0 100%;
     margin-top: var(--space-2);
@@ -353,6 +344,7 @@
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: 2px;
+    margin-bottom: var(--space-3);
   }
 
   @media (max-width: 39.99rem) {

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { Copy, MapPin, TriangleAlert } from 'lucide';
+  import { Copy, MapPin } from 'lucide';
   import { changeVideo, deleteVideo, restoreVideo } from '../../api/client';
   import { explain } from '../../api/problem';
   import { revealsLocation } from '../../api/video';
@@ -27,6 +27,13 @@
   }
 </script>
 
+{#if item.wasThere}
+  <p class="note">
+    <Icon icon={Copy} small />
+    <span>{m.upload_was_there({ name: item.name })}</span>
+    <button class="link-button" type="button" onclick={() => queue.sendAnyway(item)}>{m.upload_anyway()}</button>
+  </p>
+{/if}
 {#if item.duplicateOf && item.id}
   {@const { id } = item}
   <p class="note">
@@ -44,9 +51,6 @@
     <button class="link-button" type="button" onclick={() => turnDownloadsOff(id)}>{m.watch_downloads_off()}</button>
   </p>
 {/if}
-{#each item.captionProblems as problem, index (index)}
-  <p class="note"><Icon icon={TriangleAlert} small /><span>{problem}</span></p>
-{/each}
 
 <style>
   .note {

@@ -8,6 +8,7 @@
   import { formatAbout, formatBytes, formatBytesOf, formatPercent, formatRough } from '../../lib/format';
   import { launch } from '../../lib/routing/launch';
   import { watchPath } from '../../lib/routing/route';
+  import { frameOf } from './file-frame';
   import { m } from '../../paraglide/messages';
   import { widestVisibility } from '../../video/audience/reach';
   import { copyLink, shareVideo } from '../../library/sharing/share-video';
@@ -55,18 +56,19 @@
     const share = formatPercent(item.share);
     if (item.error) {
       const { what, why, todo } = item.error;
-      return { text: [`${what}.`, why, todo].filter(Boolean).join(' '), tone: 'danger', icon: CircleAlert };
+      return { text: [`${what}.`, why?.replace(/\.?$/, '.'), todo].filter(Boolean).join(' '), tone: 'danger', icon: CircleAlert };
     }
     switch (item.stage) {
       case 'sending':
         if (item.setback) return { text: explainSetback(item.setback), tone: 'warning', icon: item.isOffline ? WifiOff : TriangleAlert };
+        if (!item.id) return { text: m.upload_looking() };
         return { text: item.sent_bytes < item.size_bytes ? '' : m.upload_checking() };
       case 'paused':
         return { text: m.upload_paused({ share }) };
       case 'interrupted':
         return { text: interruptions[item.interruption]({ share }), tone: 'warning', icon: TriangleAlert };
       case 'received':
-        return video ? processing(video) : { text: '' };
+        return video ? processing(video) : { text: m.upload_arrived() };
       default: {
         const size = formatBytes(item.size_bytes);
         return { text: isNext ? m.upload_next({ size }) : m.upload_waiting({ size }) };
@@ -74,7 +76,7 @@
     }
   });
 
-  const interruptions = { closed: m.upload_closed, unreadable: m.upload_unreadable, expired: m.upload_expired };
+  const interruptions = { closed: m.upload_closed, unreadable: m.upload_unreadable, 'not-begun': m.upload_not_begun };
 
   function processing(received: Video): Status {
     if (received.state === 'failed') {
@@ -93,11 +95,22 @@
     await shareVideo(id, { onChange: (changed) => item.draft.takeAudience(changed) });
   }
 
+  /** From the file, until the server has a poster. Only rows on the page have one, because each needs memory. */
+  let picture: ImageBitmap | null = $state.raw(null);
+
+  $effect(() => {
+    const { file } = item;
+    if (!file?.size || poster) return;
+    const stop = new AbortController();
+    void frameOf(file, stop.signal).then((frame) => (picture = frame));
+    return () => stop.abort();
+  });
+
   function paint(canvas: HTMLCanvasElement): void {
-    if (!item.picture) return;
-    canvas.width = item.picture.width;
-    canvas.height = item.picture.height;
-    canvas.getContext('2d')?.drawImage(item.picture, 0, 0);
+    if (!picture) return;
+    canvas.width = picture.width;
+    canvas.height = picture.height;
+    canvas.getContext('2d')?.drawImage(picture, 0, 0);
   }
 </script>
 
@@ -110,7 +123,7 @@
   <span class="thumb">
     {#if poster}
       <img src={poster} alt="" />
-    {:else if item.picture}
+    {:else if picture}
       <canvas {@attach paint}></canvas>
     {:else}
       <Icon icon={item.isRefused ? FileX : Film} />
@@ -123,7 +136,7 @@
     {#if item.isRefused}
       <strong class="title">{item.name}</strong>
     {:else}
-      <button class="title" type="button" aria-current={isSelected} onclick={onSelect}>{title}</button>
+      <button class="title" type="button" aria-current={isSelected} onclick={onSelect}>{item.needsFile || hasFailed ? item.name : title}</button>
       <p class="audience" title={m.upload_audience({ name: whoCanWatch(shared) })}><Icon icon={audience.icon} small />{audience.name}</p>
     {/if}
     <p class="status number" role={item.stage === 'received' || status.tone ? 'status' : undefined}>
@@ -139,7 +152,7 @@
         </span>
       {/if}
     </p>
-    {#if item.stage === 'sending' || item.stage === 'paused' || item.stage === 'interrupted'}
+    {#if item.stage === 'sending' || item.stage === 'paused' || (item.stage === 'interrupted' && item.id)}
       <ProgressBar label={title} share={item.share} />
     {:else if video && !hasFailed && video.state !== 'ready'}
       <ProgressBar label={title} share={video.progress} />
@@ -364,6 +377,11 @@
     .actions > .icon-button:not(:last-child, :has(+ .copy-link)),
     .copy-link {
       display: none;
+    }
+
+    /* The reason needs the room. */
+    .danger {
+      grid-template-columns: 2.5rem minmax(0, 1fr) auto;
     }
 
     .with-text .text,

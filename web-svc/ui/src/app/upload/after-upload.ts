@@ -3,6 +3,8 @@
 import { putCaption, type NewCaption } from '../../api/client';
 import { api, bodyOf } from '../../api/operations';
 import { explain } from '../../api/problem';
+import type { Video } from '../../api/video';
+import { untilAnswered } from './queue/until-answered';
 import { m } from '../../paraglide/messages';
 
 /** The id of another video with the same file, if the person can watch one. */
@@ -12,11 +14,13 @@ export async function findDuplicate(id: string): Promise<string | null> {
 }
 
 /** Returns a sentence for each file that was refused. */
-export async function sendCaptions(id: string, captions: NewCaption[]): Promise<string[]> {
+export async function sendCaptions(video: Video, captions: NewCaption[]): Promise<string[]> {
   const problems: string[] = [];
   for (const caption of captions) {
+    // Somebody may have corrected the captions of a video that was there already.
+    if (video.captions.some(({ language, automatic }) => language.toLowerCase() === caption.language && !automatic)) continue;
     try {
-      await putCaption(id, caption);
+      await untilAnswered(() => putCaption(video.id, caption));
     } catch (error) {
       const { what, why } = explain(error);
       const name = caption.file instanceof File ? caption.file.name : caption.language;

@@ -1,15 +1,15 @@
 /** A picture from a video file, drawn by the browser, because the server has none during the upload. */
 
+import { oneAtATime } from '../../lib/one-at-a-time';
+
 const WIDTH_PX = 320;
 const STEP_TIMEOUT_MS = 5_000;
 
-let previous: Promise<unknown> = Promise.resolve();
+const inOrder = oneAtATime();
 
 /** Null if the browser cannot play the file. One file at a time, because each one needs a decoder. */
-export function frameOf(file: File): Promise<ImageBitmap | null> {
-  const frame = previous.then(() => draw(file)).catch(() => null);
-  previous = frame;
-  return frame;
+export function frameOf(file: File, signal: AbortSignal): Promise<ImageBitmap | null> {
+  return inOrder(async () => (signal.aborted ? null : draw(file))).catch(() => null);
 }
 
 async function draw(file: File): Promise<ImageBitmap | null> {

@@ -1,28 +1,31 @@
 /** One file on its way to the server, and then the video that it has become. */
 
 import { deleteUpload, getVideo, retryVideo, type NewCaption } from '../../api/client';
-import { followVideo } from '../../api/live';
-import { explain, RequestFailed, type Explanation } from '../../api/problem';
+import { explain, isGone, RequestFailed, statusOf, type Explanation } from '../../api/problem';
 import { isActive, titleFromFileName, type Video } from '../../api/video';
 import { session } from '../../api/session.svelte';
 import { findDuplicate, sendCaptions } from './after-upload';
-import { frameOf } from './file-frame';
 import { addSample, rateOf, type Sample } from '../../video/transfer/transfer';
 import { forgetUpload, hashStart, isSameFile, rememberUpload, type UnfinishedUpload } from '../../video/transfer/unfinished-uploads';
-import { createUpload, explainUpload, isWorthRetrying, sendFile, type Transfer } from '../../video/transfer/upload-request';
+import { createUpload, explainUpload, sendFile, type Transfer } from '../../video/transfer/upload-request';
 import { VideoDraft } from './video-draft.svelte';
+import { oneAtATime } from '../../lib/one-at-a-time';
+import type { Folder } from './collect/folder';
+import { findCopies, replacesUpload } from './queue/copies';
+import type { Candidate } from './queue/intake';
+import { followProcessing, ProcessingEstimate, stopFollowing } from './queue/processing';
+import { outcomeOf, type Outcome } from './queue/tally';
+import { untilAnswered } from './queue/until-answered';
 
 /** `stopped` has an error. `interrupted` needs the file again. */
 export type UploadStage = 'waiting' | 'sending' | 'paused' | 'received' | 'stopped' | 'interrupted';
 
 /** Why the file is needed again. `unreadable` files were moved, changed or unplugged. */
-export type Interruption = 'closed' | 'unreadable' | 'expired';
-
-const RETRY_MS = 5_000;
+export type Interruption = 'closed' | 'unreadable' | 'not-begun';
 
 let lastKey = 0;
 /** Uploads are created one after the other, because that is their order in a collection. */
-let lastCreation: Promise<unknown> = Promise.resolve();
+export const betweenCreations = oneAtATime();
 
 export class UploadItem {
   /** Names the row on the page; crypto.randomUUID is missing where the page comes over plain HTTP. */
@@ -47,48 +50,56 @@ export class UploadItem {
   latest: Video | null = $state.raw(null);
   /** Milliseconds until all qualities are ready. */
   processing_ms: number | null = $state(null);
-  /** From the file, until the server has a poster. */
-  picture: ImageBitmap | null = $state.raw(null);
+  file: File | null = $state.raw(null);
   /** The id of the video's home. */
   collection: string | null = $state(null);
+  /** The chosen folder that decides the collection. */
+  folder: Folder | null = null;
   /** They are sent after the video. */
   captions: NewCaption[] = [];
   captionProblems: string[] = $state.raw([]);
   /** The id of another video with the same file. */
   duplicateOf: string | null = $state(null);
+  /** True if the server had this file already. `id` then names that video. */
+  wasThere: boolean = $state(false);
+  /** True while a file of the same name and size waits to be compared with this one. */
+  isCompared = false;
+  isDiscarded = false;
+  readonly outcome: Outcome = $derived(outcomeOf(this));
 
-  #file: File | null = null;
-  readonly #startHash: Promise<number | null | undefined>;
+  #startHash: number | null | undefined;
+  #allowsCopy = false;
+  /** The collection that the person chose, in which alone a copy counts. */
+  #wantedCollection: string | null = null;
   #creation: Promise<string> | null = null;
   /** The server deletes the upload if it has received nothing by this time. */
   #expiresAt_ms = Infinity;
-  #isDiscarded = false;
   #attempts = 0;
   #transfer: Transfer | null = null;
   #freeSlot: (() => void) | null = null;
   #samples: Sample[] = [];
-  #processingSince: { at_ms: number; progress: number } | null = null;
-  #unfollow: (() => void) | null = null;
+  readonly #estimate = new ProcessingEstimate();
 
-  constructor(name: string, size_bytes: number, startHash: Promise<number | null | undefined>) {
+  constructor(name: string, size_bytes: number) {
     this.name = name;
     this.size_bytes = size_bytes;
-    this.#startHash = startHash;
     this.draft = new VideoDraft(titleFromFileName(name));
   }
 
-  static of(file: File): UploadItem {
-    const item = new UploadItem(file.name, file.size, hashStart(file));
-    item.takeFile(file);
+  static of(candidate: Candidate): UploadItem {
+    const item = new UploadItem(candidate.file.name, candidate.file.size);
+    item.take(candidate);
     return item;
   }
 
   /** An upload of an earlier visit. */
   static interrupted(upload: UnfinishedUpload, sent_bytes: number, video: Video): UploadItem {
-    const item = UploadItem.#earlier(upload);
+    const item = new UploadItem(upload.name, upload.size_bytes);
+    item.#startHash = upload.start_hash;
     item.id = upload.id;
     item.#creation = Promise.resolve(upload.id);
     item.sent_bytes = sent_bytes;
+    if (sent_bytes === 0) item.interruption = 'not-begun';
     item.collection = video.collection ?? null;
     item.latest = video;
     item.draft.load(video);
@@ -97,16 +108,25 @@ export class UploadItem {
     return item;
   }
 
-  /** An upload of an earlier visit that the server has deleted in the meantime. */
-  static expired(upload: UnfinishedUpload): UploadItem {
-    const item = UploadItem.#earlier(upload);
-    item.stage = 'interrupted';
-    item.interruption = 'expired';
+  /** A row of an earlier visit. It has an `id` if its file has arrived; `reload` then reads the video. */
+  static remembered(name: string, size_bytes: number, id: string | null): UploadItem {
+    const item = new UploadItem(name, size_bytes);
+    item.id = id;
+    item.stage = id ? 'received' : 'interrupted';
+    item.interruption = 'not-begun';
     return item;
   }
 
-  static #earlier({ name, size_bytes, start_hash }: UnfinishedUpload): UploadItem {
-    return new UploadItem(name, size_bytes, Promise.resolve(start_hash));
+  static refused(name: string, size_bytes: number, error: Explanation): UploadItem {
+    const item = new UploadItem(name, size_bytes);
+    item.stage = 'stopped';
+    item.isRefused = true;
+    item.error = error;
+    return item;
+  }
+
+  get needsFile(): boolean {
+    return this.stage === 'interrupted' || this.stage === 'stopped';
   }
 
   /** True while the upload needs this tab. */
@@ -122,16 +142,31 @@ export class UploadItem {
     return this.size_bytes > 0 ? this.sent_bytes / this.size_bytes : 1;
   }
 
-  /** Returns true if this upload is of the same file. */
-  async isOf(file: File): Promise<boolean> {
-    return isSameFile(file, { name: this.name, size_bytes: this.size_bytes, start_hash: await this.#startHash });
+  /** Returns true if this file fits to the upload that the server has begun. */
+  async canContinueWith(file: File): Promise<boolean> {
+    return isSameFile(file, { name: this.name, size_bytes: this.size_bytes, start_hash: this.#startHash });
   }
 
-  takeFile(file: File): void {
-    this.#file = file;
+  take({ file, captions, collection, folder }: Candidate): void {
+    this.file = file;
     this.stage = 'waiting';
     this.error = null;
-    if (!this.picture && file.size > 0) void frameOf(file).then((picture) => (this.picture = picture));
+    this.isRefused = false;
+    if (captions.length > 0) this.captions = captions;
+    if (this.id) return;
+    this.folder = folder;
+    folder?.items.push(this);
+    if (!this.collection && (collection || folder)) this.draft.becomePrivate();
+    this.collection ??= collection;
+  }
+
+  /** Returns an item that sends the file although the server has it already. */
+  secondCopy(): UploadItem | null {
+    const { file, captions, folder } = this;
+    if (!file || !this.wasThere) return null;
+    const item = UploadItem.of({ file, captions, folder, collection: this.#wantedCollection });
+    item.#allowsCopy = true;
+    return item;
   }
 
   /** Call it before the upload is created, or after its video has been moved. */
@@ -151,7 +186,7 @@ export class UploadItem {
 
   /** Sends the file. Returns when the next upload can begin. */
   async send(): Promise<void> {
-    const file = this.#file;
+    const file = this.file;
     if (!file) return this.#halt('interrupted');
     this.stage = 'sending';
     this.error = null;
@@ -171,10 +206,10 @@ export class UploadItem {
         });
       });
       if (!isCurrent()) return;
-      const { video } = await this.#untilAnswered(() => getVideo(id));
+      const { video } = await untilAnswered(() => getVideo(id), this);
+      this.captionProblems = await sendCaptions(video, this.captions);
       if (!isCurrent()) return;
       this.#receive(video);
-      this.captionProblems = await sendCaptions(id, this.captions);
       this.duplicateOf = await findDuplicate(id);
     } catch (error) {
       await this.#stop(error);
@@ -202,55 +237,81 @@ export class UploadItem {
     }
   }
 
+  /** Reads the video of a file that has arrived. */
+  async reload(): Promise<void> {
+    const { id } = this;
+    if (!id || this.stage !== 'received') return;
+    try {
+      const { video } = await untilAnswered(() => getVideo(id));
+      if (!this.video) this.draft.load(video);
+      this.collection = video.collection ?? null;
+      this.#receive(video);
+    } catch (error) {
+      if (isGone(error)) this.loseVideo();
+    }
+  }
+
+  /** Somebody has deleted the video, or the server has refused it after all. */
+  loseVideo(): void {
+    void this.#stop(new RequestFailed({ type: 'about:blank', title: '', status: 404 }));
+  }
+
   /** Stops all work on this item. The server keeps what it has. */
   close(): void {
     this.pause();
-    this.#unfollow?.();
+    stopFollowing(this);
   }
 
   /** Deletes what the server has received. Without an answer, the upload expires there. */
   async discard(): Promise<void> {
-    this.#isDiscarded = true;
+    this.isDiscarded = true;
     const id = await this.#creation?.catch(() => null);
-    if (!id) return;
+    if (!id || this.wasThere) return;
     forgetUpload(id);
     await deleteUpload(id).catch(() => undefined);
   }
 
   #create(): Promise<string> {
     if (this.#creation) return this.#creation;
-    const creation = lastCreation.then(() => this.#createOnce());
-    lastCreation = creation.catch(() => (this.#creation = null));
+    const creation = betweenCreations(() => this.#createOnce());
+    creation.catch(() => (this.#creation = null));
     return (this.#creation = creation);
   }
 
   async #createOnce(): Promise<string> {
-    const file = this.#file;
+    const file = this.file;
     if (!file) throw new DOMException('The file is missing.', 'AbortError');
+    const copy = this.#allowsCopy ? null : await this.#takeCopy(file);
+    if (copy) return copy;
+    const { folder } = this;
+    if (folder && !this.collection) await untilAnswered(() => folder.assignCollection(), this);
+    this.#startHash = await hashStart(file);
     const { title, visibility } = this.draft.details;
     const details = { title: title.trim() || titleFromFileName(this.name), visibility };
-    const { id, unused_max_ms } = await this.#untilAnswered(() => createUpload(file, { ...details, collection: this.collection ?? '' }));
+    const { id, unused_max_ms } = await untilAnswered(() => createUpload(file, { ...details, collection: this.collection ?? '' }), this);
     const { name, size_bytes } = this;
-    rememberUpload({ id, name, size_bytes, start_hash: await this.#startHash, person: session.user?.id ?? null });
+    rememberUpload({ id, name, size_bytes, start_hash: this.#startHash, person: session.user?.id ?? null });
     this.id = id;
     this.#expiresAt_ms = Date.now() + unused_max_ms;
     this.draft.attach(id, details);
     return id;
   }
 
-  /** Repeats a request until the server is there again. */
-  async #untilAnswered<T>(send: () => Promise<T>): Promise<T> {
-    for (;;) {
-      try {
-        const answer = await send();
-        this.setback = null;
-        return answer;
-      } catch (error) {
-        if (this.#isDiscarded || !(error instanceof RequestFailed) || !isWorthRetrying(error.problem.status)) throw error;
-        this.setback = error;
-        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
-      }
-    }
+  /** Returns the id of the video that has this file already, which this item then shows. */
+  async #takeCopy(file: File): Promise<string | null> {
+    this.#wantedCollection = this.folder ? null : this.collection;
+    const copies = await findCopies(file, this);
+    const copy = copies.find((video) => replacesUpload(video, this.#wantedCollection));
+    if (!copy || this.isDiscarded) return null;
+    this.captionProblems = await sendCaptions(copy, this.captions);
+    this.wasThere = true;
+    this.id = copy.id;
+    this.collection = copy.collection ?? null;
+    // These choices were meant for a new video. They must not widen the audience of an old one.
+    this.draft.edits = {};
+    this.draft.load(copy);
+    this.#receive(copy);
+    return copy.id;
   }
 
   #halt(stage: UploadStage): void {
@@ -278,67 +339,61 @@ export class UploadItem {
       await file.slice(this.sent_bytes, this.sent_bytes + 1).arrayBuffer();
     } catch {
       // Browsers report this like a lost connection.
-      this.interruption = 'unreadable';
-      this.#halt('interrupted');
+      this.#haltUnreadable();
     }
+  }
+
+  #haltUnreadable(): void {
+    this.interruption = 'unreadable';
+    this.#halt('interrupted');
   }
 
   #receive(video: Video): void {
     this.stage = 'received';
     this.sent_bytes = this.size_bytes;
     this.error = null;
-    this.processing_ms = null;
-    this.#processingSince = null;
     forgetUpload(video.id);
-    this.#update(video);
+    if (isActive(video)) followProcessing(this, video.id);
+    this.update(video);
     void this.draft.save();
-    this.#unfollow?.();
-    if (!isActive(video)) return;
-    this.#unfollow = followVideo(video.id, {
-      onChange: (change) => this.#update(change.video),
-      onDeleted: () => void this.#stop(new RequestFailed({ type: 'about:blank', title: '', status: 404 })),
-    });
   }
 
-  #update(video: Video): void {
+  /** Takes a newer state of the video. */
+  update(video: Video): void {
+    if (video.deleted_at) return this.loseVideo();
     this.video = video;
     this.latest = video;
-    if (!isActive(video)) this.#unfollow?.();
-    if (video.state !== 'processing') return;
-    const now_ms = performance.now();
-    this.#processingSince ??= { at_ms: now_ms, progress: video.progress };
-    const { at_ms, progress } = this.#processingSince;
-    const gained = video.progress - progress;
-    if (gained > 0.02) this.processing_ms = ((1 - video.progress) * (now_ms - at_ms)) / gained;
+    if (!isActive(video)) stopFollowing(this);
+    this.processing_ms = this.#estimate.update(video);
   }
 
   async #stop(error: unknown): Promise<void> {
+    // Only reading the file throws this kind of error.
+    if (error instanceof DOMException) return this.#haltUnreadable();
     const status = statusOf(error);
     // Other uploads have used the person's space, or the person is no longer signed in.
-    if (status === 507 || status === 401) await session.load();
-    this.#unfollow?.();
+    if (this.isUnfinished && [401, 403, 404, 507].includes(status ?? 0)) await session.load();
+    stopFollowing(this);
     const isOverdue = this.sent_bytes === 0 && Date.now() > this.#expiresAt_ms;
+    // The answer to the last bytes was lost, and the server has forgotten the upload since.
+    const isUncertain = this.isOffline && this.sent_bytes === this.size_bytes;
     // Uploads of an earlier visit have no file that could be sent again.
-    this.#halt(this.#file ? 'stopped' : 'interrupted');
+    this.#halt(this.file ? 'stopped' : 'interrupted');
     const { quota_bytes = null, used_bytes = 0 } = session.user ?? {};
     this.error = explainUpload(error, this, quota_bytes === null ? null : Math.max(0, quota_bytes - used_bytes));
     this.isRefused = status !== null && [413, 415, 422].includes(status);
-    const isGone = this.isRefused || status === 404 || status === 410;
-    if (!isGone) return;
+    if (!this.isRefused && !isGone(error)) return;
     if (this.id) forgetUpload(this.id);
     this.id = null;
     this.video = null;
+    this.wasThere = false;
+    this.#expiresAt_ms = Infinity;
     this.sent_bytes = 0;
     this.#creation = null;
     this.draft.detach();
-    if (!isOverdue || this.isRefused || !this.#file) return;
-    // The upload expired while it waited for the files before it, so it starts again.
+    if (!(isOverdue || isUncertain) || this.isRefused || !this.file) return;
+    // Nobody has deleted this upload, so it starts again. If the file has arrived, the search for a copy finds it.
     this.stage = 'waiting';
     this.error = null;
   }
-}
-
-/** The status of an answer, 0 without one, and null for defects of this page. */
-function statusOf(error: unknown): number | null {
-  return error instanceof RequestFailed ? error.problem.status : null;
 }

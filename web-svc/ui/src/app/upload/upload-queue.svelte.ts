@@ -1,138 +1,132 @@
 /** All files of this visit. Lives as long as the tab, so that uploads continue while people look at other pages. */
 
-import { getVideo, whenVideoChanges } from '../../api/client';
-import { explain, RequestFailed } from '../../api/problem';
-import { launch } from '../../lib/routing/launch';
-import { session } from '../../api/session.svelte';
+import { isOwnerSignedIn } from '../../api/offline/kept-work';
+import { formatNumber } from '../../lib/format';
+import { oneAtATime } from '../../lib/one-at-a-time';
 import { toaster } from '../../lib/toast.svelte';
 import { m } from '../../paraglide/messages';
-import { createDestination, filesIn } from './collect/destinations.svelte';
-import { groupFiles, type ChosenVideo, type FileGroup } from './collect/file-groups';
-import { keepScreenOn } from '../../video/transfer/wake-lock';
-import { answerOtherTabs, forgetUpload, idsInOtherTabs, listUploads, type UnfinishedUpload } from '../../video/transfer/unfinished-uploads';
+import type { Dropped } from '../../video/transfer/dropped-files';
+import { groupFiles } from './collect/file-groups';
+import { hasFile, sortIn, type Match } from './queue/intake';
+import { saveList, takeEarlierItems } from './queue/saved-list';
+import { connectToTab } from './queue/tab-events.svelte';
+import { tallyOf, type Tally } from './queue/tally';
 import { UploadItem } from './upload-item.svelte';
-import { findOffset } from '../../video/transfer/upload-request';
-import { uploadStatus } from '../../video/transfer/upload-status.svelte';
 
-/** More files than this at once are a mistake. */
-export const ITEMS_MAX = 100;
+/** The browser's storage has room for the names of about so many files. */
+export const ITEMS_MAX = 20_000;
 const SENDING_MAX = 2;
+/** So many of the next files get their address early. The server limits unfinished uploads, and lets them expire. */
+const CREATED_MAX = 20;
+const SAVE_PAUSE_MS = 2_000;
 
-interface Choice {
-  /** The paths of dropped files. */
-  paths?: Map<File, string>;
-  /** The collection for all files. Without one, each folder becomes a collection. */
-  collection?: string;
-}
+type Choice = Pick<Dropped, 'files'> & Partial<Dropped>;
 
-/** The numbers of files that were not added: they are in the list, are in the collection, or do not fit. */
-interface Skipped {
-  known: number;
-  present: number;
-  leftOut: number;
-}
-
-class UploadQueue {
+export class UploadQueue {
   items: UploadItem[] = $state.raw([]);
-  /** The items of the current progress: those since nothing was left to send. */
-  #batch: UploadItem[] = $state.raw([]);
+  /** The paths of the chosen files that get no row. */
+  leftOut: { captions: string[]; others: string[] } = $state.raw({ captions: [], others: [] });
+  /** The number of choices whose files are not in the list yet. */
+  reading: number = $state(0);
+  /** The number of files that may be in the list already, and wait for their comparison. */
+  comparing: number = $state(0);
+  /** False if the list would not survive a reload. */
+  isSaved: boolean = $state(true);
+
+  readonly tally: Tally = $derived(tallyOf(this.items));
+  readonly unfinished: UploadItem[] = $derived(this.tally.waiting.filter((item) => item.isUnfinished));
+  /** Only these make progress, so a chunk of one file need not touch the whole list. */
+  readonly begun: UploadItem[] = $derived(this.unfinished.filter((item) => item.id !== null || item.stage === 'sending'));
+  readonly isPaused: boolean = $derived(this.unfinished.length > 0 && this.unfinished.every((item) => item.stage === 'paused'));
+
+  readonly #unfinished_bytes: number = $derived(sizeOf(this.unfinished));
+  readonly #arrived_bytes: number = $derived(sizeOf(this.tally.arrived));
+  /** The bytes that had arrived when the current progress began. */
+  #earlier_bytes: number = $state(0);
   #isCreating = false;
   #restored: Promise<void> | null = null;
+  #saveTimer: ReturnType<typeof setTimeout> | undefined;
+  readonly #inOrder = oneAtATime();
 
-  get unfinished(): UploadItem[] {
-    return this.items.filter((item) => item.isUnfinished);
-  }
-
-  get isPaused(): boolean {
-    return this.unfinished.length > 0 && this.unfinished.every((item) => item.stage === 'paused');
+  /** True while the list needs this tab. */
+  get isBusy(): boolean {
+    return this.unfinished.length + this.reading + this.comparing > 0;
   }
 
   /** The share of all bytes that has been sent. */
   get share(): number {
-    const counted = this.#batch.filter((item) => item.isUnfinished || item.stage === 'received');
-    const total_bytes = counted.reduce((sum, item) => sum + item.size_bytes, 0);
-    return total_bytes > 0 ? counted.reduce((sum, item) => sum + item.sent_bytes, 0) / total_bytes : 1;
+    const total_bytes = Math.max(0, this.#arrived_bytes - this.#earlier_bytes) + this.#unfinished_bytes;
+    return total_bytes > 0 ? 1 - this.rest_bytes / total_bytes : 0;
   }
 
   get rest_bytes(): number {
-    return this.unfinished.reduce((sum, item) => sum + item.size_bytes - item.sent_bytes, 0);
+    return this.begun.reduce((rest, item) => rest - item.sent_bytes, this.#unfinished_bytes);
   }
 
   get bytes_per_s(): number {
-    return this.items.reduce((sum, item) => sum + (item.bytes_per_s ?? 0), 0);
+    return this.begun.reduce((sum, item) => sum + (item.bytes_per_s ?? 0), 0);
   }
 
-  /** `unreadable` is the number of other files and folders that the browser could not read. */
-  async add(files: File[], unreadable = 0, { paths, collection }: Choice = {}): Promise<void> {
-    // The files may belong to interrupted uploads.
-    await this.restore();
-    const { groups, strayCaptions } = groupFiles(files, paths);
-    const skipped: Skipped = { known: 0, present: 0, leftOut: 0 };
-    let failure = '';
+  /** Without a `collection` for all files, each folder becomes one. */
+  async add(choice: Choice | Promise<Choice>, collection: string | null = null): Promise<void> {
+    if (!this.isBusy) this.#earlier_bytes = this.#arrived_bytes;
+    this.reading += 1;
     try {
-      for (const group of groups) await this.#addGroup(group, collection ?? null, skipped);
-    } catch (error) {
-      failure = m.collect_failed({ reason: explain(error).what });
+      // The files may belong to interrupted uploads.
+      await this.restore();
+      await this.#inOrder(async () => this.#addNow(await choice, collection));
+    } finally {
+      this.reading -= 1;
     }
-    // The page shows one message at a time.
-    const notes = [
-      failure,
-      skipped.leftOut > 0 && m.upload_left_out({ count: skipped.leftOut, max: ITEMS_MAX }),
-      skipped.known > 0 && m.upload_known({ count: skipped.known }),
-      skipped.present > 0 && m.collect_present({ count: skipped.present }),
-      strayCaptions > 0 && m.collect_stray_captions({ count: strayCaptions }),
-      unreadable > 0 && m.upload_not_read({ count: unreadable }),
-    ].filter(Boolean);
-    if (notes.length > 0) toaster.show(notes.join(' '));
-    else if (groups.length === 0 && (paths || files.length > 0)) toaster.show(m.collect_no_videos());
   }
 
-  async #addGroup({ folder, videos }: FileGroup, chosen: string | null, skipped: Skipped): Promise<void> {
-    let collection = chosen;
-    const unknown: ChosenVideo[] = [];
-    for (const video of videos) {
-      const known = await this.#continueKnown(video, skipped);
-      if (!known) unknown.push(video);
-      // A folder that comes again continues its collection.
-      else if (folder !== null) collection ??= known.collection;
-    }
-    const isPresent = collection && unknown.length > 0 ? await filesIn(collection) : () => false;
-    const fresh = unknown.filter(({ file }) => !isPresent(file));
-    const fitting = fresh.slice(0, Math.max(0, ITEMS_MAX - this.items.length));
-    skipped.present += unknown.length - fresh.length;
-    skipped.leftOut += fresh.length - fitting.length;
-    // A launch cannot create collections.
-    if (folder !== null && fitting.length > 0 && !launch.token) collection ??= await createDestination(folder);
-    const added = fitting.map(({ file, captions }) => Object.assign(UploadItem.of(file), { captions }));
-    if (collection) for (const item of added) item.enter(collection);
-    this.items = [...this.items, ...added];
-    this.#start(added);
+  async #addNow({ files, paths, unreadable = [] }: Choice, collection: string | null): Promise<void> {
+    const { groups, strayCaptions, others } = groupFiles(files, paths);
+    const { added, continued, similar } = await sortIn(groups, this.items, collection);
+    const refuse = (name: string, what: string, todo: string): UploadItem =>
+      Object.assign(UploadItem.refused(name, 0, { what, why: null, todo, reference: null }), { collection });
+    const refused = unreadable.map((path) => refuse(path, m.upload_not_read(), m.upload_not_read_hint()));
+    // People could not tell which files a partly taken choice lacks.
+    const fits = added.length === 0 || this.items.length + added.length <= ITEMS_MAX;
+    if (!fits) refused.push(refuse(m.upload_choice({ count: added.length }), m.upload_too_many({ max: formatNumber(ITEMS_MAX) }), m.upload_too_many_hint()));
+    for (const { item, candidate } of continued) if (item.needsFile) item.take(candidate);
+    this.items = this.items.concat(refused, fits ? added : []);
+    this.leftOut = { captions: union(this.leftOut.captions, strayCaptions), others: union(this.leftOut.others, others) };
+    if (groups.length === 0 && (paths || files.length > 0)) toaster.show(m.collect_no_videos());
+    void this.#compare(similar);
+    this.start();
   }
 
-  /** Returns the item that has this file already. If its upload has stopped, it continues. */
-  async #continueKnown({ file, captions }: ChosenVideo, skipped: Skipped): Promise<UploadItem | null> {
-    const same = await filterLater(this.items, (item) => item.isOf(file));
-    // Files can begin alike, and the name then tells them apart.
-    same.sort((a, b) => Number(b.name === file.name) - Number(a.name === file.name));
-    const stopped = same.find(({ stage, isRefused }) => stage === 'interrupted' || (stage === 'stopped' && !isRefused));
-    if (stopped) {
-      if (captions.length > 0) stopped.captions = captions;
-      this.#continueWith(stopped, file);
-      return stopped;
+  /** Adds the files that differ from the row with their name and size. */
+  async #compare(matches: Match[]): Promise<void> {
+    for (const { item } of matches) item.isCompared = true;
+    this.comparing += matches.length;
+    let known = 0;
+    for (const match of matches) {
+      const { item, candidate } = match;
+      if (await hasFile(match)) {
+        known += 1;
+      } else {
+        await item.reload();
+        // Somebody has deleted the video in the meantime.
+        if (item.needsFile && !item.id && !item.isRefused) this.clear([item]);
+        this.items = [...this.items, UploadItem.of(candidate)];
+        this.start();
+      }
+      item.isCompared = false;
+      this.comparing -= 1;
     }
-    const uploaded = same.find((item) => item.id !== null && item.name === file.name);
-    if (!uploaded || (await this.#clearIfDeleted(uploaded))) return null;
-    skipped.known += 1;
-    return uploaded;
+    if (known > 0) toaster.show(m.upload_known({ count: known }));
+    this.saveSoon();
   }
 
-  /** Continues an interrupted upload if its file is among these. */
+  /** Continues an interrupted upload if its file is among these. The others most likely come from the same folder. */
   async resume(item: UploadItem, files: File[]): Promise<void> {
-    const [own] = item.interruption === 'expired' ? files : await filterLater(files, (file) => item.isOf(file));
-    if (!own) return toaster.show(m.upload_other_file({ name: item.name }));
-    this.#continueWith(item, own);
-    // The other files most likely come from the same folder.
-    await this.add(files.filter((file) => file !== own), 0, { collection: item.collection ?? undefined });
+    for (const file of files) {
+      if (!(await item.canContinueWith(file))) continue;
+      return this.add({ files }, item.collection);
+    }
+    toaster.show(m.upload_other_file({ name: item.name }));
   }
 
   pauseAll(): void {
@@ -141,86 +135,97 @@ class UploadQueue {
 
   /** Continues paused uploads, and tries stopped ones again. */
   continue(items: UploadItem[]): void {
-    for (const item of items) item.stage = 'waiting';
-    this.#start(items);
+    for (const item of items) {
+      item.stage = 'waiting';
+      item.error = null;
+    }
+    this.start();
   }
 
-  /** Hides the item at once. The server keeps its bytes until it is too late to undo. */
-  cancel(item: UploadItem): void {
-    const index = this.items.indexOf(item);
-    const { stage } = item;
+  /** Sends the file of an item although the server has it already. */
+  sendAnyway(item: UploadItem): void {
+    const copy = item.secondCopy();
+    if (!copy) return;
     item.close();
-    this.items = this.items.filter((other) => other !== item);
+    this.items = this.items.map((other) => (other === item ? copy : other));
+    this.start();
+  }
+
+  /** Hides the items at once. The server keeps their bytes until it is too late to undo. */
+  cancel(items: UploadItem[]): void {
+    const before = this.items;
+    const running = items.filter(({ stage }) => stage === 'waiting' || stage === 'sending');
+    let isUndone = false;
+    this.clear(items);
     const undo = (): Promise<void> => {
-      this.items = this.items.toSpliced(index, 0, item);
-      if (stage === 'waiting' || stage === 'sending') this.continue([item]);
+      const wanted = new Set([...this.items, ...items]);
+      this.items = union(before, this.items).filter((item) => wanted.has(item));
+      isUndone = true;
+      this.continue(running.filter((item) => item.stage === 'paused'));
       return Promise.resolve();
     };
     const end = (): void => {
-      if (!this.items.includes(item)) void item.discard();
+      if (!isUndone) for (const item of items) if (item.stage !== 'received') void item.discard();
     };
-    toaster.show(m.upload_cancelled({ title: item.draft.details.title }), undo, end);
+    const title = items.length === 1 ? items[0]?.draft.details.title : undefined;
+    toaster.show(title === undefined ? m.upload_removed({ count: items.length }) : m.upload_cancelled({ title }), undo, end);
   }
 
   /** Takes items off the list that need nothing more. */
   clear(items: UploadItem[]): void {
-    for (const item of items) item.close();
-    this.items = this.items.filter((item) => !items.includes(item));
+    const cleared = new Set(items);
+    for (const item of cleared) item.close();
+    this.items = this.items.filter((item) => !cleared.has(item));
+    if (this.items.length === 0) this.leftOut = { captions: [], others: [] };
   }
 
-  /** Lists the uploads that were interrupted when the browser was closed. */
+  /** Lists the files of closed tabs, unless all of them had arrived. */
   restore(): Promise<void> {
     return (this.#restored ??= this.#restoreNow());
   }
 
   async #restoreNow(): Promise<void> {
-    const uploads = listUploads(session.user?.id ?? null);
-    if (uploads.length === 0) return;
-    const elsewhere = await idsInOtherTabs();
-    const isMissing = ({ id }: UnfinishedUpload): boolean => !elsewhere.has(id) && !this.items.some((item) => item.id === id);
-    try {
-      const found = await Promise.all(uploads.filter(isMissing).slice(0, ITEMS_MAX).map(findInterrupted));
-      this.items = [...this.items, ...found];
-    } catch {
-      // The next visit of the page tries again.
-      this.#restored = null;
+    const earlier = await takeEarlierItems();
+    this.items = [...earlier, ...this.items];
+    this.save();
+    void this.#readVideos(earlier);
+  }
+
+  async #readVideos(items: UploadItem[]): Promise<void> {
+    for (const item of items) {
+      if (item.video || item.stage !== 'received' || !this.items.includes(item)) continue;
+      await item.reload();
+      // The file had arrived, and somebody has deleted its video since.
+      if (!item.id && !item.file) this.clear([item]);
     }
   }
 
-  /** Returns true if somebody has deleted the video in the meantime. Its file can then be uploaded again. */
-  async #clearIfDeleted(item: UploadItem): Promise<boolean> {
-    if (item.stage !== 'received' || !item.id) return false;
-    const isDeleted = await getVideo(item.id).then(({ video }) => video.deleted_at !== null, isGone);
-    if (isDeleted) this.clear([item]);
-    return isDeleted;
+  save(): void {
+    clearTimeout(this.#saveTimer);
+    this.#saveTimer = undefined;
+    this.isSaved = saveList(this.items);
   }
 
-  #continueWith(item: UploadItem, file: File): void {
-    item.takeFile(file);
-    this.#start([item]);
+  /** After a crash, the last arrivals count as missing until their files are chosen again. */
+  saveSoon(): void {
+    this.#saveTimer ??= setTimeout(() => this.save(), SAVE_PAUSE_MS);
   }
 
-  #start(items: UploadItem[]): void {
-    const others = this.#batch.filter((item) => !items.includes(item));
-    this.#batch = others.some((item) => item.isUnfinished) ? [...others, ...items] : items;
-    this.#fill();
-    void this.#createAll();
-  }
-
-  #fill(): void {
-    while (this.items.filter((item) => item.stage === 'sending').length < SENDING_MAX) {
-      const next = this.items.find((item) => item.stage === 'waiting');
-      if (!next) return;
-      void next.send().then(() => this.#fill());
+  /** Sends the next files. They wait while their owner is signed out, so that they never enter another account. */
+  start(): void {
+    while (isOwnerSignedIn() && this.begun.filter((item) => item.stage === 'sending').length < SENDING_MAX) {
+      const next = this.unfinished.find((item) => item.stage === 'waiting');
+      if (!next) break;
+      void next.send().then(() => this.start());
     }
+    void this.#createNext();
   }
 
-  /** Gives every file its address at once, also those that have to wait. A reload then forgets none of them. */
-  async #createAll(): Promise<void> {
+  async #createNext(): Promise<void> {
     if (this.#isCreating) return;
     this.#isCreating = true;
-    for (;;) {
-      const next = this.items.find((item) => item.stage === 'waiting' && item.id === null);
+    while (isOwnerSignedIn() && this.begun.length < CREATED_MAX) {
+      const next = this.unfinished.find((item) => item.stage === 'waiting' && item.id === null);
       if (!next) break;
       await next.create();
     }
@@ -228,47 +233,13 @@ class UploadQueue {
   }
 }
 
-async function filterLater<T>(items: T[], test: (item: T) => Promise<boolean>): Promise<T[]> {
-  const results = await Promise.all(items.map(test));
-  return items.filter((_, i) => results[i]);
+function sizeOf(items: UploadItem[]): number {
+  return items.reduce((sum, item) => sum + item.size_bytes, 0);
 }
 
-function isGone(error: unknown): boolean {
-  return error instanceof RequestFailed && [404, 410].includes(error.problem.status);
-}
-
-async function findInterrupted(upload: UnfinishedUpload): Promise<UploadItem> {
-  try {
-    const { video } = await getVideo(upload.id);
-    // The server soon forgets the offset of a finished upload.
-    const sent_bytes = video.state === 'uploading' ? await findOffset(upload.id) : upload.size_bytes;
-    return UploadItem.interrupted(upload, sent_bytes, video);
-  } catch (error) {
-    if (!isGone(error)) throw error;
-    forgetUpload(upload.id);
-    return UploadItem.expired(upload);
-  }
+function union<T>(first: T[], second: T[]): T[] {
+  return [...new Set(first.concat(second))];
 }
 
 export const uploadQueue = new UploadQueue();
-
-answerOtherTabs(() => uploadQueue.items.flatMap((item) => item.id ?? []));
-whenVideoChanges((video) => {
-  for (const item of uploadQueue.items) if (item.id === video.id) item.latest = video;
-});
-addEventListener('online', () => uploadQueue.items.forEach((item) => item.reconnect()));
-// It is too late to undo, so cancelled uploads can be deleted.
-addEventListener('pagehide', () => toaster.hide());
-addEventListener('beforeunload', (event) => {
-  if (uploadQueue.items.some((item) => item.id && !item.draft.isSaved)) event.preventDefault();
-});
-
-// Lives as long as the queue.
-$effect.root(() => {
-  const isSending = $derived(uploadQueue.unfinished.some((item) => item.stage !== 'paused'));
-  $effect(() => {
-    uploadStatus.sending = uploadQueue.unfinished.length > 0;
-    uploadStatus.progress = uploadQueue.share;
-  });
-  $effect(() => (isSending ? keepScreenOn() : undefined));
-});
+connectToTab(uploadQueue);

@@ -4,8 +4,8 @@ export interface Dropped {
   files: File[];
   /** The paths of the files in folders, such as `Biology/1 Cells.mp4`. */
   paths: Map<File, string>;
-  /** The number of files and folders that the browser could not read. */
-  unreadable: number;
+  /** The paths of the files and folders that the browser could not read. */
+  unreadable: string[];
 }
 
 /** Call it during the event: the browser forgets the list afterwards. */
@@ -13,7 +13,7 @@ export function takeDropped(data: DataTransfer | null): () => Promise<Dropped> {
   const items = [...(data?.items ?? [])].filter((item) => item.kind === 'file');
   const found = items.map((item) => item.webkitGetAsEntry?.() ?? item.getAsFile());
   return async () => {
-    const dropped: Dropped = { files: [], paths: new Map(), unreadable: 0 };
+    const dropped: Dropped = { files: [], paths: new Map(), unreadable: [] };
     for (const one of found) {
       if (one instanceof File) dropped.files.push(one);
       else if (one) await collect(one, dropped, '');
@@ -22,14 +22,9 @@ export function takeDropped(data: DataTransfer | null): () => Promise<Dropped> {
   };
 }
 
-/** Far more than the list of uploads holds. */
-const FILES_MAX = 1_000;
-
 /** `folder` is empty, or ends with a slash. */
 async function collect(entry: FileSystemEntry, dropped: Dropped, folder: string): Promise<void> {
-  if (dropped.files.length >= FILES_MAX) return;
-  // Folders also contain documents and the notes of cameras and file managers.
-  if (entry.isFile && folder && !mayBeVideo(entry.name) && !isCaptionFile(entry.name)) return;
+  if (folder && isHiddenName(entry.name)) return;
   try {
     if (entry.isFile) {
       const file = await readFile(entry as FileSystemFileEntry);
@@ -39,7 +34,7 @@ async function collect(entry: FileSystemEntry, dropped: Dropped, folder: string)
       for await (const child of readFolder(entry as FileSystemDirectoryEntry)) await collect(child, dropped, `${folder}${entry.name}/`);
     }
   } catch {
-    dropped.unreadable += 1;
+    dropped.unreadable.push(folder + entry.name);
   }
 }
 
@@ -55,6 +50,11 @@ async function* readFolder(entry: FileSystemDirectoryEntry): AsyncGenerator<File
     if (entries.length === 0) return;
     yield* entries;
   }
+}
+
+/** Systems and network disks keep their own notes under such names. */
+export function isHiddenName(name: string): boolean {
+  return /^(\..*|@eaDir|Thumbs\.db|desktop\.ini)$/i.test(name);
 }
 
 /** For the file picker. Systems do not know the types of all of these. */

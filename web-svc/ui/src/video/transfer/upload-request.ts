@@ -6,6 +6,7 @@ import { explain, noAnswer, parseProblem, RequestFailed, type Explanation } from
 import type { Visibility } from '../../api/video';
 import { formatBytes } from '../../lib/format';
 import { launchHeaders } from '../../lib/routing/launch';
+import { connection } from '../../api/offline/connection.svelte';
 import { m } from '../../paraglide/messages';
 import { mayBeVideo } from './dropped-files';
 
@@ -24,6 +25,8 @@ export interface FirstDetails {
   from?: string;
   /** The id of the video whose file this one replaces. */
   replaces?: string;
+  /** With `true`, attendance no longer counts the earlier files. */
+  watch_again?: string;
 }
 
 /** Further headers of each request, such as the token of a hand-in link. */
@@ -76,6 +79,7 @@ export function sendFile(id: string, file: File, events: TransferEvents, credent
     onShouldRetry: (error) => {
       const refusal = refusalOf(error);
       const isWorthIt = isWorthRetrying(refusal.problem.status);
+      if (refusal.problem.status === 0) void connection.check();
       if (isWorthIt) events.onSetback(refusal);
       return isWorthIt;
     },

@@ -17,9 +17,12 @@
   }
   const { items }: Props = $props();
 
+  /** So many names are enough to propose a title. */
+  const NAMES_MAX = 100;
+
   const attempt = new Attempt();
   let typed: string | null = $state(null);
-  const title = $derived(typed ?? commonTitle(items.map((item) => item.name)));
+  const title = $derived(typed ?? commonTitle(items.slice(0, NAMES_MAX).map((item) => item.name)));
   /** Another try must not create a second collection. */
   let created: string | undefined;
 

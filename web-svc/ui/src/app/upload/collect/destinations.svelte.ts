@@ -1,18 +1,11 @@
 /** The collections into which this visit uploads. */
 
 import { SvelteMap } from 'svelte/reactivity';
-import {
-  changeVideos,
-  createCollection,
-  getCollection,
-  listAll,
-  listCollectionVideos,
-  type Collection,
-} from '../../../api/library/collections';
-import { TITLE_CHARS_MAX, titleFromFileName } from '../../../api/video';
+import { changeAllVideos, createCollection, getCollection, type Collection } from '../../../api/library/collections';
+import { TITLE_CHARS_MAX } from '../../../api/video';
 import { m } from '../../../paraglide/messages';
 import { exceedsHome, isWithheld, type Shared } from '../../../video/audience/reach';
-import type { UploadItem } from '../upload-item.svelte';
+import { betweenCreations, type UploadItem } from '../upload-item.svelte';
 import { compareNaturally } from './file-groups';
 
 export const destinations = new SvelteMap<string, Collection>();
@@ -23,10 +16,13 @@ export async function loadDestination(id: string): Promise<Collection> {
   return collection;
 }
 
+export function titleOfDestination(name: string): string {
+  return [...name.trim()].slice(0, TITLE_CHARS_MAX).join('') || m.shell_untitled();
+}
+
 /** Creates a private collection, and returns its id. */
 export async function createDestination(name: string): Promise<string> {
-  const title = [...name.trim()].slice(0, TITLE_CHARS_MAX).join('') || m.shell_untitled();
-  const collection = await createCollection({ title });
+  const collection = await createCollection({ title: titleOfDestination(name) });
   destinations.set(collection.id, collection);
   return collection.id;
 }
@@ -43,20 +39,14 @@ export function sharedOf(item: UploadItem): Shared {
   return home && visibility === 'private' && !exceedsHome(own) && !isWithheld(own) ? home : own;
 }
 
-/** Returns a test for files that the collection has already, by their title and their exact size. */
-export async function filesIn(id: string): Promise<(file: File) => boolean> {
-  const listed = await listAll((cursor) => listCollectionVideos(id, { cursor }));
-  const videos = listed.filter(({ state }) => state !== 'uploading');
-  return (file) => videos.some(({ title, original_bytes }) => original_bytes === file.size && title === titleFromFileName(file.name));
-}
-
 /** Moves uploads into a collection, in natural order. They become private, so that the collection decides. */
-export async function moveUploads(items: UploadItem[], collection: string): Promise<void> {
-  for (const item of items) {
-    if (item.isUnfinished) await item.create();
-    await item.draft.save();
-  }
-  const ids = items.toSorted((a, b) => compareNaturally(a.name, b.name)).flatMap((item) => item.id ?? []);
-  if (ids.length > 0) await changeVideos(ids, { collection, visibility: 'private', shared_with: { users: [], groups: [] } });
-  for (const item of items) item.enter(collection);
+export function moveUploads(items: UploadItem[], collection: string): Promise<void> {
+  return betweenCreations(async () => {
+    // A file may have turned out to be in another collection.
+    const moved = items.filter((item) => !item.collection).sort((a, b) => compareNaturally(a.name, b.name));
+    for (const item of moved) await item.draft.save();
+    const videos = moved.flatMap(({ id }) => (id ? [{ id }] : []));
+    await changeAllVideos(videos, { collection, visibility: 'private', shared_with: { users: [], groups: [] } });
+    for (const item of moved) item.enter(collection);
+  });
 }

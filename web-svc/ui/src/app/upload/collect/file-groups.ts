@@ -2,7 +2,7 @@
 
 import type { NewCaption } from '../../../api/client';
 import { titleFromFileName } from '../../../api/video';
-import { isCaptionFile, mayBeVideo } from '../../../video/transfer/dropped-files';
+import { isCaptionFile, isHiddenName, mayBeVideo } from '../../../video/transfer/dropped-files';
 
 export interface ChosenVideo {
   file: File;
@@ -17,8 +17,10 @@ export interface FileGroup {
 
 export interface GroupedFiles {
   groups: FileGroup[];
-  /** The number of caption files that fit no video, or whose video has others in that language. */
-  strayCaptions: number;
+  /** The paths of caption files that fit no video, or whose video has others in that language. */
+  strayCaptions: string[];
+  /** The paths of the files in folders that are neither videos nor captions. */
+  others: string[];
 }
 
 const collator = new Intl.Collator(undefined, { numeric: true });
@@ -32,24 +34,26 @@ export function compareNaturally(a: string, b: string): number {
 export function groupFiles(files: File[], paths = new Map<File, string>()): GroupedFiles {
   const located = files.map((file) => ({ file, path: (paths.get(file) ?? (file.webkitRelativePath || file.name)).normalize() }));
   // Folders also contain documents. A file that somebody chose by itself gets a row that says what is wrong.
-  const wanted = located.filter(({ file, path }) => !path.includes('/') || isWantedInFolder(file, path));
-  wanted.sort((a, b) => compareNaturally(withoutExtension(a.path), withoutExtension(b.path)));
+  const visible = located.filter(({ path }) => !path.split('/').slice(1).some(isHiddenName));
+  const others = visible.filter((one) => !isWanted(one)).map(({ path }) => path);
+  const wanted = visible.filter(isWanted).map((one) => ({ ...one, stem: withoutExtension(one.path) }));
+  wanted.sort((a, b) => compareNaturally(a.stem, b.stem));
   const groups = new Map<string | null, ChosenVideo[]>();
   const byName = new Map<string, ChosenVideo>();
   for (const { file, path } of wanted.filter(({ file }) => !isCaptionFile(file.name))) {
     const video = { file, captions: [] };
     const folder = path.includes('/') ? path.slice(0, path.indexOf('/')) : null;
-    groups.set(folder, [...(groups.get(folder) ?? []), video]);
+    if (!groups.has(folder)) groups.set(folder, []);
+    groups.get(folder)?.push(video);
     for (const name of [path, withoutExtension(path)]) byName.set(name.toLowerCase(), video);
   }
   // In this order, `NAME.en.srt` wins over `NAME.en.forced.srt`.
   const strays = wanted.filter(({ file, path }) => isCaptionFile(file.name) && !attach(file, path, byName));
-  return { groups: [...groups].map(([folder, videos]) => ({ folder, videos })), strayCaptions: strays.length };
+  return { groups: [...groups].map(([folder, videos]) => ({ folder, videos })), strayCaptions: strays.map(({ path }) => path), others };
 }
 
-function isWantedInFolder(file: File, path: string): boolean {
-  const isHidden = path.split('/').some((name, depth) => depth > 0 && (name.startsWith('.') || name === '@eaDir'));
-  return !isHidden && (mayBeVideo(file.name) || isCaptionFile(file.name));
+function isWanted({ file, path }: { file: File; path: string }): boolean {
+  return !path.includes('/') || mayBeVideo(file.name) || isCaptionFile(file.name);
 }
 
 function withoutExtension(path: string): string {
