@@ -7,15 +7,23 @@ import { keep, readKept } from './kept-work';
 
 /** `read` returns null while nothing is typed. Call the returned function after sending, because the form may be gone by then. */
 export function keepDraft<T>(name: () => string, read: () => T | null, restore: (kept: T) => void): () => void {
-  const key = `draft:${untrack(name)}`;
-  const kept = readKept<T>(key);
-  if (kept !== null) restore(kept);
-  let isFirst = true;
+  let key = '';
+  const follow = (wanted: string, typed: T | null): void => {
+    const former = key;
+    key = wanted;
+    if (former === key) return void keep(key, typed);
+    if (typed !== null) {
+      // The person has taken the text along, for example into another discussion.
+      keep(former, null);
+      return void keep(key, typed);
+    }
+    const kept = readKept<T>(key);
+    if (kept !== null) restore(kept);
+  };
   $effect(() => {
+    const wanted = `draft:${name()}`;
     const typed = read();
-    // Merely opening a form must neither remove a draft nor extend its life.
-    if (!isFirst) untrack(() => keep(key, typed));
-    isFirst = false;
+    untrack(() => follow(wanted, typed));
   });
   return () => void keep(key, null);
 }
@@ -29,6 +37,6 @@ export function keepFields<Field extends string>(name: () => string, form: Recor
   };
   return keepDraft(name, read, (kept) => {
     Object.assign(form, kept);
-    $effect(() => untrack(() => toaster.show(m.errors_text_restored())));
+    toaster.show(m.errors_text_restored());
   });
 }

@@ -14,6 +14,7 @@
   import { repeat } from '../../lib/repeat';
   import { session } from '../../api/session.svelte';
   import { tell } from '../../lib/tell';
+  import { connection } from '../../api/offline/connection.svelte';
   import { m } from '../../paraglide/messages';
   import type { PlayerState } from '../../video/player/player-state.svelte';
   import NewThread from './NewThread.svelte';
@@ -145,6 +146,8 @@
       tell(result);
     });
   }
+
+  $effect(() => connection.whenBack(() => void open.refresh()));
 
   function toggleClosed(): void {
     const closed = !page?.closed;

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { Lock } from 'lucide';
   import { untrack } from 'svelte';
-  import { addComment, type Discussion } from '../../api/library/comments';
+  import { addComment, choiceOf, type Discussion } from '../../api/library/comments';
   import { isConflict } from '../../api/problem';
   import { loadedGenerations, type Video } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
@@ -38,7 +38,7 @@
   });
 
   const forgetDraft = keepDraft(
-    () => `thread:${video.id}`,
+    () => `thread:${video.id}:${JSON.stringify(choiceOf(discussion))}`,
     () => (text ? { text, namesMoment, wantsPrivacy: isPrivate, moment_ms, generation } : null),
     (kept) => ({ text, namesMoment, wantsPrivacy, moment_ms, generation } = kept),
   );
