@@ -4,9 +4,10 @@
   import Notice from '../../components/feedback/Notice.svelte';
   import { launch } from '../../lib/routing/launch';
   import { watchPath } from '../../lib/routing/route';
+  import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import Audience from '../../video/audience/Audience.svelte';
-  import { whoCanOpen } from '../../library/sharing/share-video';
+  import { OTHER_DEVICES_GUIDE, whoCanOpen } from '../../library/sharing/share-video';
   import FileNotices from '../../video/status/FileNotices.svelte';
   import { homeOf, sharedOf } from './collect/destinations.svelte';
   import type { UploadItem } from './upload-item.svelte';
@@ -78,6 +79,7 @@
     <div>
       <CopyField label={m.upload_link()} value={link} />
       <p class="hint">{whoCanOpen(sharedOf(single))}{#if single.video?.state !== 'ready'}{' '}{m.upload_link_hint()}{/if}</p>
+      {#if session.open}<a href={OTHER_DEVICES_GUIDE}>{m.sharing_let_others_in()}</a>{/if}
     </div>
   {/if}
 </div>

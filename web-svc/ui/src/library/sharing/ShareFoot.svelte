@@ -3,6 +3,8 @@
   import CopyButton from '../../components/fields/CopyButton.svelte';
   import Icon from '../../components/Icon.svelte';
   import { formatDuration, parseDuration } from '../../lib/format';
+  import { session } from '../../api/session.svelte';
+  import { OTHER_DEVICES_GUIDE } from './share-video';
   import { m } from '../../paraglide/messages';
 
   interface Props {
@@ -41,6 +43,7 @@
 
 <div class="foot">
   <p class={problem ? 'problem' : 'muted'} id={`${id}-note`} role="status">{#if problem}<Icon icon={CircleAlert} small />{/if}{problem ?? note}</p>
+  {#if session.open}<p><a href={OTHER_DEVICES_GUIDE} onclick={onDone}>{m.sharing_let_others_in()}</a></p>{/if}
   {#if position_s !== undefined}
     <label class="check-row"><input class="check" type="checkbox" bind:checked={startsLater} />{m.sharing_start()}</label>
     <input

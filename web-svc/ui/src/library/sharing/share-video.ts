@@ -8,9 +8,12 @@ import { loadOrExplain } from '../../lib/load-code';
 import { watchPath } from '../../lib/routing/route';
 import { session } from '../../api/session.svelte';
 import { toaster } from '../../lib/toast.svelte';
+import { navigation } from '../../lib/routing/navigation.svelte';
 import { m } from '../../paraglide/messages';
 import { hasEnded, hasGuests, isWithheld, widestVisibility, type Shared } from '../../video/audience/reach';
 import { chosenNames } from '../../video/audience/who-can-watch';
+
+export const OTHER_DEVICES_GUIDE = '/help/run/accounts#the-first-administrator';
 
 export interface ShareOptions {
   /** The current position of the player. The link can start there. */
@@ -42,7 +45,8 @@ export async function copyLink(video: Shared & Pick<Video, 'id'>, share: () => v
   const isCopied = await copyText(new URL(watchPath(video.id, start_s), location.origin).href);
   if (!isCopied) return toaster.show(m.home_link_not_copied());
   const text = `${m.sharing_copied()} ${whoCanOpen(video)}`;
-  if (!video.can_manage || session.open) return toaster.show(text);
+  if (session.open) return toaster.offer(text, m.sharing_let_others_in(), () => navigation.go(OTHER_DEVICES_GUIDE));
+  if (!video.can_manage) return toaster.show(text);
   toaster.offer(text, m.sharing_change(), () => {
     // The message is gone when the dialog closes, so the focus returns to this button.
     if (button instanceof HTMLElement) button.focus();
