@@ -94,7 +94,7 @@
 </div>
 
 <div class="videos">
-  {#if choice.ids.length >= PICKS_MAX}<p class="notice" role="status">{m.studio_selection_limit({ count: PICKS_MAX })}</p>{/if}
+  {#if choice.ids.length >= PICKS_MAX}<p class="notice" role="status">{m.lti_pick_full({ count: PICKS_MAX })}</p>{/if}
   {#if videos.length === 0 && !list.loading && !list.error && !list.nextCursor}
     <EmptyState title={q ? m.search_nothing({ q }) : m.lti_pick_none()} icon={q ? SearchX : Film} level={2} />
   {/if}
