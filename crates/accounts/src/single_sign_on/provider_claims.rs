@@ -4,6 +4,9 @@ use std::collections::BTreeSet;
 
 use serde_json::{Map, Value};
 
+/// Microsoft Entra ID sends this claim instead of `email_verified`, if the owner of the address's domain is verified.
+const VERIFIED_DOMAIN: &str = "xms_edov";
+
 /// The claims of a verified id token, and possibly those of the `UserInfo` endpoint.
 #[derive(Debug, Clone, serde::Deserialize)]
 pub(crate) struct ProviderClaims(Map<String, Value>);
@@ -20,10 +23,11 @@ impl ProviderClaims {
         if user_info.get("sub") != self.0.get("sub") {
             return None;
         }
-        // `email_verified` only applies to the address that came with it.
+        // A verification only applies to the address that came with it.
         if user_info.get("email") != self.0.get("email") {
             let other = if self.has("email") { &mut user_info } else { &mut self.0 };
             other.remove("email_verified");
+            other.remove(VERIFIED_DOMAIN);
         }
         user_info.retain(|name, _| !self.has(name));
         self.0.extend(user_info);
@@ -62,12 +66,14 @@ impl ProviderClaims {
     /// Returns true if the provider has checked that the e-mail address belongs to the person. Some providers send this
     /// as a text.
     pub(super) fn has_verified_email(&self) -> bool {
-        matches!(self.0.get("email_verified"), Some(Value::Bool(true))) || self.text("email_verified") == Some("true")
+        self.is_true("email_verified")
     }
 
-    /// The e-mail address, if the provider has verified it.
+    /// The address for mails, if the provider has verified it or its domain. A verified domain admits nobody.
     pub(crate) fn verified_email(&self) -> Option<&str> {
-        self.text("email").filter(|address| self.has_verified_email() && triton_api::rest::mail::is_address(address))
+        let is_verified =
+            if self.has("email_verified") { self.has_verified_email() } else { self.is_true(VERIFIED_DOMAIN) };
+        self.text("email").filter(|address| is_verified && triton_api::rest::mail::is_address(address))
     }
 
     /// The name that others see.
@@ -79,6 +85,10 @@ impl ProviderClaims {
     pub(crate) fn user_name(&self) -> &str {
         let of_email = || self.text("email").and_then(|email| email.split('@').next());
         self.text("preferred_username").or_else(of_email).or_else(|| self.display_name()).unwrap_or("user")
+    }
+
+    fn is_true(&self, name: &str) -> bool {
+        self.0.get(name) == Some(&Value::Bool(true)) || self.text(name) == Some("true")
     }
 
     fn text(&self, name: &str) -> Option<&str> {
@@ -119,5 +129,21 @@ mod tests {
         assert!(!complete(json!({"sub": "7", "email": "boss@b"}), user_info).unwrap().has_verified_email());
         let unverified = json!({"sub": "7", "email": "boss@b"});
         assert!(!complete(json!({"sub": "7", "email_verified": true}), unverified).unwrap().has_verified_email());
+    }
+
+    #[test]
+    fn verified_domain_gives_only_the_address_that_came_with_it() {
+        let address = "anna@school.example";
+        for (token, is_taken) in [
+            (json!({"email": address, "xms_edov": true}), true),
+            (json!({"email": address, "xms_edov": false}), false),
+            (json!({"email": address}), false),
+            (json!({"email": address, "xms_edov": true, "email_verified": false}), false),
+            (json!({"xms_edov": true}), false),
+        ] {
+            let claims: ProviderClaims = serde_json::from_value(token).unwrap();
+            let claims = claims.completed_with(Map::from_iter([("email".to_owned(), json!(address))])).unwrap();
+            assert_eq!(claims.verified_email(), is_taken.then_some(address), "{claims:?}");
+        }
     }
 }
