@@ -10,6 +10,8 @@ prepare_rust_tests() {
   # OpenSSL reads all certificates of the system for every new HTTP client, which takes longer than most requests. Cargo needs them
   # to download crates, but no test does.
   export SSL_CERT_FILE=/dev/null
+  # Dates in the names of files are local times.
+  export TZ=UTC
   # Many tests only wait, so two run for each processor.
   export RUST_TEST_THREADS="${RUST_TEST_THREADS:-$((2 * $(nproc)))}"
 }

@@ -18,6 +18,7 @@ pub mod clock;
 pub mod id;
 pub mod json_object;
 pub mod language;
+pub mod local_time;
 pub mod metadata;
 pub mod node_authority;
 pub mod password_file;

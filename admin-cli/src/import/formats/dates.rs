@@ -6,11 +6,12 @@ use jiff::{
     tz::TimeZone,
 };
 use serde_json::Value;
+use triton_api::local_time::{clock_time_in, whole_day_in};
 
 use super::text_of;
 use crate::import::plan::{PlannedVideo, Remarks};
 
-pub(super) const WITHOUT_ZONE: &str = "Its time has no zone, and counts as UTC.";
+pub(super) const WITHOUT_ZONE: &str = "Its time has no zone, and counts as the local time of this computer.";
 /// The form of iCloud Photos.
 const SPELLED_OUT: &str = "%A %B %d,%Y %I:%M %p GMT";
 
@@ -28,7 +29,7 @@ pub(super) fn apply(texts: impl IntoIterator<Item = String>, video: &mut Planned
             return;
         }
         if let Some(time) = time_of(&text) {
-            if text.contains(':') && text.parse::<Timestamp>().is_err() {
+            if text.contains(':') && !has_zone(&text) {
                 remarks.note(&video.file, WITHOUT_ZONE);
             }
             (video.recorded_at, video.recorded_in) = (Some(time), None);
@@ -45,10 +46,26 @@ pub(super) fn text_of_seconds(value: &Value) -> String {
     second.and_then(|second| Timestamp::from_second(second).ok()).map(|time| time.to_string()).unwrap_or_default()
 }
 
-/// Reads an ISO 8601 time or date. Times without a zone count as UTC. A date stands for noon, which is the same day in
-/// nearly all zones. The first days of 1904 and 1970 mean "unknown".
+/// Reads an ISO 8601 time or date. Times without a zone are local times of this computer.
 pub(super) fn time_of(text: &str) -> Option<Timestamp> {
-    let text = text.trim().trim_end_matches(" UTC");
+    time_in(&TimeZone::system(), text.trim())
+}
+
+fn time_in(zone: &TimeZone, text: &str) -> Option<Timestamp> {
+    let time = read_as_utc(text)?;
+    if has_zone(text) {
+        return Some(time);
+    }
+    Some(if text.contains(':') { clock_time_in(zone, time) } else { whole_day_in(zone, time) })
+}
+
+fn has_zone(text: &str) -> bool {
+    text.ends_with(" UTC") || text.parse::<Timestamp>().is_ok()
+}
+
+/// A date stands for noon. The first days of 1904 and 1970 mean "unknown".
+fn read_as_utc(text: &str) -> Option<Timestamp> {
+    let text = text.trim_end_matches(" UTC");
     let civil = || {
         if text.contains(':') {
             text.parse::<DateTime>().ok()
@@ -90,16 +107,18 @@ mod tests {
 
     #[test]
     fn times_are_read_in_the_forms_of_all_exports() {
+        let california = TimeZone::fixed(jiff::tz::offset(-8));
         for (text, time) in [
             ("2024-03-01T09:30:00.123456789+01:00", Some("2024-03-01T08:30:00.123456789Z")),
             ("2020-01-02 03:04:05 UTC", Some("2020-01-02T03:04:05Z")),
+            ("2025-12-25 07:30:12", Some("2025-12-25T15:30:12Z")),
             ("20240301", Some("2024-03-01T12:00:00Z")),
             ("1965-07-12", Some("1965-07-12T12:00:00Z")),
             ("1970-01-01T00:00:00+00:00", None),
             ("0001-01-01", None),
             ("01/02/2024", None),
         ] {
-            assert_eq!(time_of(text).map(|time| time.to_string()).as_deref(), time, "{text}");
+            assert_eq!(time_in(&california, text).map(|time| time.to_string()).as_deref(), time, "{text}");
         }
     }
 }

@@ -5,7 +5,8 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use triton_api::rest::video::Visibility;
+use jiff::tz::TimeZone;
+use triton_api::{local_time::clock_time_in, rest::video::Visibility};
 
 use super::{
     Defaults, Pool, dates,
@@ -63,6 +64,7 @@ fn add_details(video: &mut PlannedVideo, is_alone: bool, pool: &mut Pool, remark
         video.set_title(&meeting.title());
         video.recorded_at = Some(meeting.began_at);
         if meeting.subject.is_some() && !file.name.contains("UTC") {
+            video.recorded_at = Some(clock_time_in(&TimeZone::system(), meeting.began_at));
             remarks.note(&file, dates::WITHOUT_ZONE);
         }
     } else if let Some(title) = yt_dlp::title_in_name(file.stem()) {

@@ -1,6 +1,10 @@
 //! Reads the time that AVCHD camcorders write before the first frame. ffprobe does not show it.
 
-use jiff::{Timestamp, civil::DateTime, tz::Offset};
+use jiff::{
+    Timestamp,
+    civil::DateTime,
+    tz::{Offset, TimeZone},
+};
 
 const PACKET_BYTES: usize = 188;
 const SYNC: u8 = 0x47;
@@ -8,9 +12,10 @@ const SYNC: u8 = 0x47;
 const MARK: &[u8] = b"\x20\x0c\x9a\x66MDPM";
 const ZONE_AND_MONTH: u8 = 0x18;
 const DAY_AND_TIME: u8 = 0x19;
+const UNKNOWN_ZONE: u8 = u8::MAX;
 
-/// `head` is the beginning of a transport stream.
-pub(super) fn time_in_stream(head: &[u8]) -> Option<Timestamp> {
+/// `head` is the beginning of a transport stream. `local` applies if the camcorder does not know its zone.
+pub(super) fn time_in_stream(head: &[u8], local: &TimeZone) -> Option<Timestamp> {
     let stream = payloads(head);
     let at = stream.windows(MARK.len()).position(|window| window == MARK)?;
     // H.264 inserts a 3 after two zeros.
@@ -22,13 +27,14 @@ pub(super) fn time_in_stream(head: &[u8]) -> Option<Timestamp> {
         (entry(ZONE_AND_MONTH)?, entry(DAY_AND_TIME)?);
     // Each half of a byte is a decimal digit.
     let digits = format!("{:x}", u64::from_be_bytes([0, century, year, month, day, hour, minute, second]));
-    offset(zone)?.to_timestamp(DateTime::strptime("%Y%m%d%H%M%S", digits).ok()?).ok()
+    let zone = if zone == UNKNOWN_ZONE { local.clone() } else { TimeZone::fixed(offset(zone)?) };
+    zone.to_timestamp(DateTime::strptime("%Y%m%d%H%M%S", digits).ok()?).ok()
 }
 
-/// The bits are: unused, summer time, west, and five for the half hours. All are set if the zone is unknown.
+/// The bits are: unused, summer time, west, and five for the half hours.
 fn offset(zone: u8) -> Option<Offset> {
     let half_hours = i32::from(zone & 0x1f) * if zone & 0x20 == 0 { 1 } else { -1 } + i32::from(zone & 0x40 != 0) * 2;
-    if zone == u8::MAX { Some(Offset::UTC) } else { Offset::from_seconds(half_hours * 1800).ok() }
+    Offset::from_seconds(half_hours * 1800).ok()
 }
 
 /// The content of all packets. Camcorders put four more bytes before each packet.

@@ -43,7 +43,7 @@ fn names_of_phones_and_meetings_have_a_time() {
         ("19700309_041200.mp4", ""),
         ("91230712.mp4", ""),
     ] {
-        assert_eq!(shown(recording_time(None, name)), time, "{name}");
+        assert_eq!(shown(chosen_time(None, name, &TimeZone::UTC)), time, "{name}");
     }
 }
 
@@ -66,7 +66,27 @@ fn time_of_the_recording_wins_over_that_of_the_file() {
         ("1904-01-01T00:00:00Z", ("date", "yesterday"), "", ""),
     ] {
         let tags = [("creation_time", created), (tag, text)].map(|(name, text)| (name.to_owned(), text.to_owned()));
-        assert_eq!(shown(recording_time(time_in_tags(&tags.into()), name)), time, "{created} {text} {name}");
+        let in_file = time_in_tags(&tags.into(), &TimeZone::UTC);
+        assert_eq!(shown(chosen_time(in_file, name, &TimeZone::UTC)), time, "{created} {text} {name}");
+    }
+}
+
+#[test]
+fn times_without_a_zone_are_local() {
+    for (hours, tag, name, time) in [
+        (-8, "", "2025-12-25 07-30-12.mkv", "2025-12-25 15:30:12"),
+        (-8, "", "PXL_20251225_073012123.mp4", "2025-12-25 07:30:12"),
+        (-8, "", "GMT20251225-073012_Recording.mp4", "2025-12-25 07:30:12"),
+        (-8, "", "VID-20251225-WA0003.mp4", "2025-12-25 12:00:00"),
+        (13, "", "VID-20251225-WA0003.mp4", "2025-12-24 23:00:00"),
+        (13, "20251225", "", "2025-12-24 23:00:00"),
+        (-8, "2025-12-25 07:30:12", "", "2025-12-25 15:30:12"),
+        (-8, "2025-12-25T07:30:12Z", "", "2025-12-25 07:30:12"),
+        (13, "1970-01-01 00:00:00", "", ""),
+    ] {
+        let zone = TimeZone::fixed(jiff::tz::offset(hours));
+        let in_file = time_in_tags(&[("date".to_owned(), tag.to_owned())].into(), &zone);
+        assert_eq!(shown(chosen_time(in_file, name, &zone)), time, "{hours} {tag} {name}");
     }
 }
 
@@ -91,8 +111,9 @@ proptest! {
     fn time_of_a_camcorder_is_found_across_packets(before in 0..400_usize, noise: [u8; 11]) {
         let block = b"\x03\x13\0\0\x03\0\x05\x18\x2a\x20\x11\x07\x19\x12\x14\x12\x13";
         for prefix in [&[][..], &[0; 4]] {
-            prop_assert_eq!(shown(camcorder::time_in_stream(&stream(prefix, before, block))), "2011-07-12 19:12:13");
-            prop_assert_eq!(camcorder::time_in_stream(&stream(prefix, before, &noise)), None);
+            let read = |block| camcorder::time_in_stream(&stream(prefix, before, block), &TimeZone::UTC);
+            prop_assert_eq!(shown(read(block)), "2011-07-12 19:12:13");
+            prop_assert_eq!(read(&noise), None);
         }
     }
 }
