@@ -2,17 +2,18 @@
 
 use std::borrow::Cow;
 
-use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use encoding_rs::{Encoding, UTF_16BE, UTF_16LE};
 use unicode_normalization::UnicodeNormalization as _;
 
+use super::legacy_encodings;
 use crate::people::names::visible_form;
 
-/// Decodes UTF-8, UTF-16 or Windows-1252, and ends all lines with `\n`.
+/// Decodes UTF-8, UTF-16 or an older Western encoding, and ends all lines with `\n`.
 pub(crate) fn decode(file: &[u8]) -> String {
     let text = match Encoding::for_bom(file).map(|(encoding, _)| encoding).or_else(|| utf_16_without_mark(file)) {
         Some(encoding) => encoding.decode(file).0,
         None if is_mostly_utf_8(file) => String::from_utf8_lossy(file),
-        None => WINDOWS_1252.decode(file).0,
+        None => legacy_encodings::decode(file).into(),
     };
     // Some programs end a file with Ctrl+Z or with zeros.
     text.trim_end_matches(['\u{1a}', '\0']).replace("\r\r\n", "\n").replace("\r\n", "\n").replace('\r', "\n")
@@ -96,7 +97,8 @@ mod tests {
 
     #[test]
     fn wrong_encodings_are_noticed() {
-        for file in [&b"J\x9frgen"[..], b"J\x81rgen", "JÃ¼rgen".as_bytes(), b"J\xc3\xbcrgen M\xfcller"] {
+        for file in ["JŸrgen".as_bytes(), "J\u{81}rgen".as_bytes(), "JÃ¼rgen".as_bytes(), b"J\xc3\xbcrgen M\xfcller"]
+        {
             assert!(is_damaged(&read(&decode(file))), "{file:?}");
         }
         for file in [&b"J\xfcrgen \x8aimek"[..], b"Gro\xdf", "JOÃO „Jo“".as_bytes()] {

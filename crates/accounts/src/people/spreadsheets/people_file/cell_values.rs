@@ -6,18 +6,34 @@ use triton_api::rest::account::{Role, folded_name};
 use super::columns::{Column, is_among, letters};
 
 const OWN_ROLES: [(Role, &str); 3] = [
-    (Role::Viewer, "viewer zusehen zuschauer zuschauerin betrachter betrachterin"),
-    (Role::Creator, "creator hochladen ersteller erstellerin"),
-    (Role::Admin, "admin administrator administratorin verwalten"),
+    (
+        Role::Viewer,
+        "viewer zusehen zuschauer zuschauerin betrachter betrachterin spectateur spectatrice espectador espectadora",
+    ),
+    (Role::Creator, "creator hochladen ersteller erstellerin créateur créatrice creador creadora"),
+    (
+        Role::Admin,
+        "admin administrator administratorin verwalten administrateur administratrice administrador administradora",
+    ),
 ];
 const SCHOOL_ROLES: [(Role, &str); 2] = [
-    (Role::Viewer, "student pupil parent guardian relative aide proctor schüler schülerin studentin eltern"),
-    (Role::Creator, "teacher editingteacher lehrer lehrerin lehrkraft"),
+    (
+        Role::Viewer,
+        "student pupil parent guardian relative aide proctor schüler schülerin studentin eltern élève eleve \
+         étudiant étudiante alumno alumna estudiante padre madre",
+    ),
+    (
+        Role::Creator,
+        "teacher editingteacher lehrer lehrerin lehrkraft enseignant enseignante professeur professeure profesor \
+         profesora docente maestro maestra",
+    ),
 ];
 const NO: &str = "0 - n no false nein falsch non faux falso nee nej não";
 const YES: &str = "1 -1 x y j yes true ja wahr oui vrai sí si sì sim verdadero verdadeiro vero waar";
 const INACTIVE: &str = "suspended deleted tobedeleted archived disabled deactivated inactive blocked locked bot \
                         gesperrt gelöscht archiviert deaktiviert inaktiv";
+/// Release 0.4.0 imported people with these words in a column "Status", so they do not count there.
+const NOT_ENABLED: &str = "inactif suspendu désactivé bloqué inactivo inactiva suspendido desactivado bloqueado baja";
 const DATE_FORMATS: [&str; 5] = ["%Y-%m-%d", "%d.%m.%Y", "%d.%m.%y", "%d/%m/%Y", "%m/%d/%Y"];
 
 /// The role with this name in the API or on the page.
@@ -39,7 +55,7 @@ fn role_in(roles: &[(Role, &str)], name: &str) -> Option<Role> {
 pub(super) fn excludes(column: Column, cell: &str, today: Date) -> Option<bool> {
     let word = || folded_name(cell);
     Some(match column {
-        Column::Enabled => is_among(&word(), NO) || is_among(&word(), INACTIVE),
+        Column::Enabled => [NO, INACTIVE, NOT_ENABLED].iter().any(|words| is_among(&word(), words)),
         Column::Locked if is_among(&word(), YES) || is_among(&word(), INACTIVE) || dates(cell).next().is_some() => true,
         Column::Locked if !is_among(&word(), NO) && !is_among(&word(), "null never active aktiv") => return None,
         Column::Status => is_among(&letters(cell), INACTIVE),

@@ -4,6 +4,8 @@ use std::collections::HashMap;
 
 use triton_api::rest::account::folded_name;
 
+use super::translated_columns;
+
 /// Two headers from the same line make a file ambiguous.
 const OWN: [(Column, &str); 9] = [
     (Column::UserName, "username user login loginname benutzername benutzer nutzername anmeldename"),
@@ -53,6 +55,7 @@ pub(super) enum Column {
     DisplayName,
     FirstName,
     LastName,
+    SecondLastName,
     /// The other columns decide which of the names this is.
     Name,
     /// The user name, if the file has no other one.
@@ -75,6 +78,11 @@ impl Column {
         !matches!(self, Self::Enabled | Self::Locked | Self::Status | Self::ExitDate | Self::Ignored)
     }
 
+    /// Returns true for the display name and its parts.
+    pub(super) fn is_name(self) -> bool {
+        matches!(self, Self::DisplayName | Self::FirstName | Self::LastName | Self::SecondLastName)
+    }
+
     /// Returns true if a file can have several such columns.
     pub(super) fn may_repeat(self) -> bool {
         matches!(self, Self::Group | Self::Groups) || !self.is_stored()
@@ -87,7 +95,7 @@ impl Column {
             Self::UserName => "user-name",
             Self::DisplayName => "display-name",
             Self::FirstName => "first-name",
-            Self::LastName => "last-name",
+            Self::LastName | Self::SecondLastName => "last-name",
             Self::Group | Self::Groups => "group",
             Self::Enabled | Self::Locked | Self::Status | Self::ExitDate => "account-status",
             Self::Name | Self::Email | Self::Role | Self::Ignored => return None,
@@ -118,7 +126,8 @@ pub(super) fn columns(headers: &[String]) -> Option<Vec<Column>> {
         Column::Role if has_courses && is_numbered(header) => (Column::Ignored, rank),
         _ => (column, rank),
     });
-    let columns = without_runners_up(&settled.collect::<Vec<_>>());
+    let mut columns = without_runners_up(&settled.collect::<Vec<_>>());
+    translated_columns::add(&mut columns, headers);
     columns.contains(&Column::UserName).then_some(columns)
 }
 
@@ -126,8 +135,9 @@ pub(super) fn columns(headers: &[String]) -> Option<Vec<Column>> {
 pub(super) fn email_column(headers: &[String]) -> Option<usize> {
     let rank = |header: &str| match look_up(header) {
         (Column::Email, rank) => Some(rank),
+        _ if translated_columns::is_email(header) => Some(usize::MAX),
         // These never give user names.
-        _ => is_among(&letters(header), "addressemail mailadresse").then_some(usize::MAX),
+        _ => is_among(&letters(header), "addressemail mailadresse").then_some(usize::MAX - 1),
     };
     headers.iter().enumerate().filter_map(|(index, header)| Some((rank(header)?, index))).min().map(|(_, index)| index)
 }
@@ -139,6 +149,13 @@ pub(super) fn own_columns(headers: &[String]) -> Vec<Column> {
     let name = meaning_of_name(&found);
     let settled: Vec<_> = found.iter().map(|&(column, _)| if column == Column::Name { name } else { column }).collect();
     if settled.contains(&Column::UserName) { settled } else { Vec::new() }
+}
+
+/// Returns true if release 0.4.0 found user names under these headers, but no display names.
+pub(super) fn gave_only_user_names(headers: &[String]) -> bool {
+    let found: Vec<Column> = headers.iter().map(|header| look_up(header).0).collect();
+    found.iter().any(|column| matches!(column, Column::UserName | Column::Email))
+        && !found.iter().any(|column| column.is_name() || *column == Column::Name)
 }
 
 fn is_address(cell: &str) -> bool {

@@ -2,6 +2,7 @@
 
 mod cell_values;
 mod columns;
+mod translated_columns;
 
 use std::{cmp::Reverse, collections::HashSet};
 
@@ -47,7 +48,7 @@ pub(crate) struct PersonRow {
     pub(crate) number: usize,
     pub(crate) name: String,
     pub(crate) display_name: Option<String>,
-    /// The display name that release 0.2.0 made from this row, if it differs.
+    /// The display name that an earlier release made from this row, if it differs.
     pub(crate) former_display_name: Option<String>,
     pub(crate) role: Option<Role>,
     pub(crate) groups: Vec<GroupCell>,
@@ -74,6 +75,7 @@ struct Header {
     columns: Vec<Column>,
     own_columns: Vec<Column>,
     email_column: Option<usize>,
+    gave_only_user_names: bool,
 }
 
 impl Row {
@@ -85,7 +87,8 @@ impl Row {
 
     fn display_name(&self, columns: &[Column]) -> Option<String> {
         let cell = |wanted: Column| self.cell(columns, wanted);
-        let parts: Vec<&str> = [Column::FirstName, Column::LastName].into_iter().filter_map(cell).collect();
+        let parts: Vec<&str> =
+            [Column::FirstName, Column::LastName, Column::SecondLastName].into_iter().filter_map(cell).collect();
         cell(Column::DisplayName).map(str::to_owned).or((!parts.is_empty()).then(|| parts.join(" ")))
     }
 }
@@ -183,7 +186,8 @@ fn find_header(text: &str) -> Option<Header> {
             let columns = columns::columns(&row.cells)?;
             let own_columns = columns::own_columns(&row.cells);
             let email_column = columns::email_column(&row.cells);
-            Some(Header { separator, row, columns, own_columns, email_column })
+            let gave_only_user_names = columns::gave_only_user_names(&row.cells);
+            Some(Header { separator, row, columns, own_columns, email_column, gave_only_user_names })
         };
         rows(text, separator).take(HEADER_ROWS_MAX).filter_map(header)
     });
@@ -238,6 +242,7 @@ fn person(header: &Header, row: &Row) -> Result<PersonRow, RowProblem> {
     let former_display_name = row
         .display_name(&header.own_columns)
         .or_else(|| row.cell(&header.own_columns, Column::UserName).map(str::to_owned))
+        .or_else(|| header.gave_only_user_names.then(|| name.to_owned()))
         .filter(|former| display_name.as_ref() != Some(former));
     let groups = filled().filter(|(column, _)| matches!(column, Column::Group | Column::Groups));
     let group =

@@ -28,6 +28,37 @@ fn other_columns_decide_what_name_means() {
 }
 
 #[test]
+fn french_and_spanish_headers_are_read() {
+    for file in [
+        "Identifiant;Nom;Prénom;Classe;Rôle;Courriel\nana;Ruiz Peña;Ana;6A;Enseignante;a@s.example",
+        "Nom d’utilisateur;Nom;Groupe;Role;Adresse e-mail\nana;Ana Ruiz Peña;6A;Créateur;a@s.example",
+        "Usuario;Nombre;Apellidos;Grupo;Rol;Correo electrónico\nana;Ana;Ruiz Peña;6A;Profesora;a@s.example",
+        "CORREO;USUARIO;APELLIDO 1;APELLIDO 2;NOMBRE;CLASE;ROL\na@s.example;ana;Ruiz;Peña;Ana;6A;Creador",
+    ] {
+        let expected = PersonRow {
+            number: 2,
+            name: "ana".to_owned(),
+            display_name: Some("Ana Ruiz Peña".to_owned()),
+            former_display_name: None,
+            role: Some(Role::Creator),
+            groups: vec![GroupCell { text: "6A".to_owned(), is_list: false }],
+            email: Some("a@s.example".to_owned()),
+        };
+        assert_eq!(read(file.as_bytes()).unwrap().rows, [Ok(expected)], "{file}");
+    }
+    assert_eq!(people("Usuario;Estado\nana;Activo\nben;Baja"), [("ana".to_owned(), None)]);
+}
+
+#[test]
+fn translated_headers_keep_the_accounts_that_a_file_gave_before() {
+    let file = "Identifiant;E-mail;Nom;Rôle\nana;a@s.example;Ana Ruiz;Soprano";
+    let row = read(file.as_bytes()).unwrap().rows.remove(0).unwrap();
+    assert_eq!((row.name.as_str(), row.role), ("a@s.example", None));
+    assert_eq!(row.display_name.as_deref(), Some("Ana Ruiz"));
+    assert_eq!(row.former_display_name, Some(row.name));
+}
+
+#[test]
 fn address_is_read_without_changing_the_user_name() {
     for (file, name, email) in [
         ("Name;Vorname;E-Mail\nBerg;Ida;i@s.example", "i@s.example", Some("i@s.example")),
