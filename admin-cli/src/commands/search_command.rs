@@ -2,7 +2,7 @@
 
 use clap::Args;
 use console::style;
-use jiff::Timestamp;
+use jiff::{Timestamp, tz::TimeZone};
 use triton_api::{
     CollectionId, Page,
     rest::viewing::{FoundVideo, Matching, SearchQuery, SentenceSource},
@@ -16,7 +16,7 @@ const FIRST_UNSPACED: char = '\u{e00}';
 
 #[derive(Debug, Args)]
 pub(crate) struct SearchCommand {
-    /// A question or some words. Write '"two words"' for an exact phrase
+    /// A question, some words, or a date such as summer 2019. Write '"two words"' for an exact phrase
     #[arg(required = true)]
     words: Vec<String>,
     /// Search only this collection
@@ -48,6 +48,7 @@ pub(super) async fn run(session: &Session, command: SearchCommand) -> Result<(),
         collection,
         recorded_from: from,
         recorded_before: before,
+        time_zone: TimeZone::system().iana_name().map(str::to_owned),
         limit: Some(limit),
         ..SearchQuery::default()
     };
@@ -61,7 +62,11 @@ pub(super) async fn run(session: &Session, command: SearchCommand) -> Result<(),
 
 fn render(page: &Page<FoundVideo>) -> String {
     let mut lines = Vec::new();
-    for FoundVideo { video, sentences, matched_words, .. } in &page.items {
+    let first_partial = page.items.iter().position(|found| found.is_partial);
+    for (at, FoundVideo { video, sentences, matched_words, .. }) in page.items.iter().enumerate() {
+        if first_partial == Some(at) {
+            lines.push("\nPartial matches:".to_owned());
+        }
         lines.push(format!("{}  {}", video.id, marked(&video.title, matched_words)));
         for sentence in sentences {
             let source = if matches!(sentence.source, Some(SentenceSource::Slide)) { "[slide] " } else { "" };

@@ -13,6 +13,8 @@ use crate::{BlobHash, VideoId, json_object};
 pub mod route {
     /// The figures and tags of the caller's videos.
     pub const OWN_VIDEOS: &str = "/api/v1/my-videos";
+    /// The years and tags of the listed videos.
+    pub const FILTERS: &str = "/api/v1/video-filters";
     /// Several originals as a ZIP file.
     pub const DOWNLOAD: &str = "/api/v1/download";
     /// Find the videos with a file, before it is uploaded.
@@ -47,6 +49,40 @@ impl PartialSchema for Tag {
 }
 
 impl ToSchema for Tag {}
+
+/// Selects the videos whose years and tags are counted.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct FiltersQuery {
+    /// Also count unlisted and private videos: your own, or everybody's if you are an administrator.
+    #[serde(default)]
+    pub all: bool,
+    /// Count only your own videos.
+    #[serde(default)]
+    pub mine: bool,
+    /// For the years, count only videos with this tag.
+    pub tag: Option<String>,
+    /// The zone of the years, such as `Europe/Berlin`. If it is absent or unknown, that of the server applies.
+    pub time_zone: Option<String>,
+}
+
+/// The values by which a list of videos can be filtered.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct VideoFilters {
+    /// All years with videos, the latest first.
+    pub years: Vec<YearCount>,
+    /// The 200 most used tags.
+    pub tags: Vec<TagCount>,
+}
+
+/// A year in which videos were recorded, or else uploaded.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct YearCount {
+    /// The year.
+    pub year: i32,
+    /// The number of videos.
+    pub count: u64,
+}
 
 /// The same change for several videos.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]

@@ -39,6 +39,7 @@ pub enum Matching {
 #[into_params(parameter_in = Query)]
 pub struct SearchQuery {
     /// The words to search for. With `match=best`, at most 500 characters, and quotes ask for exact words.
+    /// A year, a month or a season, such as `summer 2019`, then also finds the videos from that time.
     pub q: String,
     /// `best` answers questions, also from slides. The default is `all`, which needs all words in one sentence.
     #[serde(default, rename = "match", skip_serializing_if = "Option::is_none")]
@@ -50,6 +51,9 @@ pub struct SearchQuery {
     /// With `match=best`: only videos from before this time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recorded_before: Option<Timestamp>,
+    /// The zone of the dates in `q`, such as `Europe/Berlin`. If it is absent or unknown, that of the server applies.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
     /// The `next_cursor` of the previous page.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cursor: Option<String>,
@@ -83,6 +87,9 @@ pub struct FoundVideo {
     /// With `match=best`: the words that matched, as the sentences, title, tags, chapters and description write them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub matched_words: Vec<String>,
+    /// True if other videos match the date in `q`, and this one has only some of the words. Such videos come last.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_partial: bool,
 }
 
 /// A sentence of a video's captions, or the text of a slide.

@@ -49,6 +49,9 @@ pub struct VideoListing {
     pub language: Option<Language>,
     /// Only videos whose upload began before this time.
     pub before: Option<Timestamp>,
+    /// Only videos that were recorded, or else uploaded, in this period.
+    pub recorded_from: Option<Timestamp>,
+    pub recorded_before: Option<Timestamp>,
     /// The position after which the page starts.
     pub after: Option<VideoPosition>,
     /// The maximum number of entries.
@@ -71,7 +74,7 @@ pub struct VideoListing {
 
 impl VideoListing {
     /// A query for all listed videos. `source` names the columns and the tables. `None` if no video can match.
-    fn select(&self, source: &str) -> Option<QueryBuilder<Sqlite>> {
+    pub(super) fn select(&self, source: &str) -> Option<QueryBuilder<Sqlite>> {
         let mut query = QueryBuilder::new(format!("SELECT {source}"));
         query.push(if self.deleted { " WHERE v.state = " } else { " WHERE v.state <> " }).push_bind(DELETED);
         if self.deleted {
@@ -80,8 +83,14 @@ impl VideoListing {
         } else {
             self.viewer.restrict(&mut query, Candidates::Many);
         }
-        if let Some(time) = self.before {
-            query.push(" AND v.created_ms < ").push_bind(time.as_millisecond());
+        for (condition, time) in [
+            (" AND v.created_ms < ", self.before),
+            (" AND v.recorded_ms >= ", self.recorded_from),
+            (" AND v.recorded_ms < ", self.recorded_before),
+        ] {
+            if let Some(time) = time {
+                query.push(condition).push_bind(time.as_millisecond());
+            }
         }
         if let Some(state) = self.state {
             let also = if state == VideoState::Processing { VideoState::Queued } else { state };

@@ -73,6 +73,7 @@ async fn search(
             match_times_ms: matching.iter().map(|sentence| sentence.start_ms).collect(),
             sentences: best(matching, &query.q, sentences as usize),
             matched_words: Vec::new(),
+            is_partial: false,
         });
     }
     Ok(Json(Page { items, next_cursor }))
@@ -86,7 +87,7 @@ async fn ranked(
     limit: usize,
     sentences: usize,
 ) -> Result<Page<FoundVideo>, ApiError> {
-    let SearchQuery { q: question, recorded_from, recorded_before, collection, .. } = query;
+    let SearchQuery { q: question, recorded_from, recorded_before, time_zone, collection, .. } = query;
     let chars = question.chars().count();
     if chars > QUESTION_CHARS_MAX {
         let detail = format!("The search has {chars} characters. Shorten it to at most {QUESTION_CHARS_MAX}.");
@@ -98,18 +99,28 @@ async fn ranked(
         Some(id) => ListViewer::Chosen(visible_video(app, caller, id).await?.iter().map(|video| video.id).collect()),
         None => viewer(app, caller, collection).await?,
     };
-    let request = RankedRequest { question, viewer, recorded_from, recorded_before, skip, limit: limit + 1, sentences };
+    let request = RankedRequest {
+        question,
+        viewer,
+        recorded_from,
+        recorded_before,
+        time_zone,
+        skip,
+        limit: limit + 1,
+        sentences,
+    };
     let mut found = app.captions.best(request).await?;
     found.retain(|one| query.video.is_none() || !one.match_times_ms.is_empty());
     let next_cursor = (found.len() > limit).then(|| cursor(&[(skip + limit).to_string()]));
     let mut items = Vec::with_capacity(limit);
-    for RankedVideo { video: record, mut sentences, match_times_ms, matched_words } in found.into_iter().take(limit) {
+    for ranked in found.into_iter().take(limit) {
+        let RankedVideo { video: record, mut sentences, match_times_ms, matched_words, is_partial } = ranked;
         let video = view_through(app, caller, &record, &app.store.collections_of(&record).await?, collection).await?;
         for slide in sentences.iter_mut().filter(|one| one.source == Some(SentenceSource::Slide)) {
             slide.picture = picture_url(&record, &video, slide.start_ms);
         }
         let matches = u32::try_from(match_times_ms.len()).unwrap_or(SENTENCES_MAX);
-        items.push(FoundVideo { video, matches, sentences, match_times_ms, matched_words });
+        items.push(FoundVideo { video, matches, sentences, match_times_ms, matched_words, is_partial });
     }
     Ok(Page { items, next_cursor })
 }

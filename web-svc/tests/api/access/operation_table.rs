@@ -31,6 +31,7 @@ pub(super) enum Access {
 pub(super) fn access(operation: &str) -> Option<Access> {
     Some(match operation {
         "listVideos"
+        | "showVideoFilters"
         | "search"
         | "describeUploads"
         | "describeUpload"
@@ -97,6 +98,7 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "showVideoStatistics"
         | "downloadVideoStatistics"
         | "reportAttendance"
+        | "showOwnShare"
         | "reportGrade"
         | "showGrade"
         | "reportPlayed"
@@ -122,7 +124,7 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "listActivity" | "editSite" | "putLogo" | "deleteLogo" | "editUsers" | "importUsers" | "createGroup"
         | "renameGroup" | "deleteGroup" | "endGroupShares" | "showBelongings" | "handOver" | "exportUser"
         | "removeUser" | "deleteSecondFactor" | "showYearEnd" | "previewYearEnd" | "endYear" | "continueYearEnd"
-        | "cancelYearEnd" | "countRoles" | "testMail" => Access::Admins,
+        | "cancelYearEnd" | "countRoles" | "testMail" | "showNextSteps" => Access::Admins,
         "beginSecondFactor" | "confirmSecondFactor" => Access::Oneself,
         _ => {
             let others = [access_in_library, access_for_platforms, access_to_broadcasts, access_to_media];
@@ -165,6 +167,7 @@ fn access_in_library(operation: &str) -> Option<Access> {
         | "showCollectionStatistics"
         | "downloadCollectionStatistics"
         | "listAttendance"
+        | "showOwnProgress"
         | "downloadAttendance"
         | "remind"
         | "listHandInLinks"

@@ -1,5 +1,6 @@
 //! The ranked search: `match=best`.
 
+mod dates;
 mod hidden_videos;
 mod parameters;
 mod ranking;

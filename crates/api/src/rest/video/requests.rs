@@ -139,6 +139,15 @@ pub struct VideoQuery {
     /// List only videos whose upload began before this time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub before: Option<Timestamp>,
+    /// List only videos that were recorded, or else uploaded, at this time or later.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recorded_from: Option<Timestamp>,
+    /// List only videos that were recorded, or else uploaded, before this time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recorded_before: Option<Timestamp>,
+    /// Without a cursor: begin after this video. The page is empty if that video is not listed for you.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after: Option<crate::VideoId>,
     /// Entries per page, 1 to 100. The default is 24.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(minimum = 1, maximum = 100)]

@@ -1,9 +1,12 @@
 //! Queries about what belongs to a person or a group, and about equal files.
 
+use std::collections::BTreeMap;
+
+use jiff::{Timestamp, tz::TimeZone};
 use sqlx::{QueryBuilder, Row as _};
 use triton_api::{
     CollectionId, RecordKind, UserId, VideoId,
-    rest::library::{OwnVideos, TagCount},
+    rest::library::{OwnVideos, TagCount, YearCount},
 };
 use triton_records::RecordKey;
 
@@ -11,7 +14,7 @@ use super::{
     ids,
     list_viewer::{Candidates, ListViewer},
 };
-use crate::store::{During, Store, StoreError, projection::DELETED};
+use crate::store::{During, Store, StoreError, VideoListing, projection::DELETED};
 
 /// The number of tags in the figures of a person's videos.
 const SUMMARY_TAGS_MAX: u32 = 200;
@@ -36,6 +39,19 @@ impl Store {
         let tags = tags.build().fetch_all(&self.readers).await.during("counting tags")?;
         let tags = tags.iter().map(|row| TagCount { name: row.get(0), count: row.get::<i64, _>(1).unsigned_abs() });
         Ok(OwnVideos { count, original_bytes, processing, failed, tags: tags.collect() })
+    }
+
+    /// The years of the videos in a list, the latest first.
+    pub async fn years(&self, listing: &VideoListing, zone: &TimeZone) -> Result<Vec<YearCount>, StoreError> {
+        let Some(query) = listing.select("json_group_array(v.recorded_ms) FROM videos v") else {
+            return Ok(Vec::new());
+        };
+        let times_ms: Vec<i64> = self.json_rows(query, "counting the videos of each year").await?;
+        let mut counts = BTreeMap::<i32, u64>::new();
+        for time in times_ms.into_iter().filter_map(|ms| Timestamp::from_millisecond(ms).ok()) {
+            *counts.entry(zone.to_datetime(time).year().into()).or_default() += 1;
+        }
+        Ok(counts.into_iter().rev().map(|(year, count)| YearCount { year, count }).collect())
     }
 
     /// The listed videos whose complete original has this size, the newest first, at most `limit`.

@@ -18,6 +18,7 @@ use crate::app::App;
 pub(crate) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(video_list::list))
+        .routes(routes!(video_list::filters))
         .routes(routes!(video_routes::create))
         .routes(routes!(video_routes::show))
         .routes(routes!(video_routes::edit))

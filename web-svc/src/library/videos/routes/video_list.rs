@@ -6,7 +6,11 @@ use http::{HeaderMap, header};
 use triton_accounts::{Identity, list_viewer};
 use triton_api::{
     Language, Page, UserId, VideoId,
-    rest::video::{Video, VideoQuery, VideoSort, route},
+    local_time::zone_named,
+    rest::{
+        library::{self, FiltersQuery, VideoFilters},
+        video::{Video, VideoQuery, VideoSort, route},
+    },
 };
 use triton_http::{
     ApiError,
@@ -44,18 +48,7 @@ pub(super) async fn list(
     Query(query): Query<VideoQuery>,
     headers: HeaderMap,
 ) -> Result<Json<Page<Video>>, ApiError> {
-    // Without an administrator, `all=true` needs a signature. The refusal has a text of its own in this state.
-    if query.all && matches!(caller, Identity::Anonymous { needs_setup: true, .. }) {
-        return Err(caller.refusal(""));
-    }
-    let viewer = match list_viewer(&caller, query.all || query.deleted) {
-        viewer if query.mine => {
-            let person = caller.owner_id().ok_or_else(|| caller.refusal("Sign in to see your own videos."))?;
-            owner_viewer(person, query.all && viewer == ListViewer::Administrator, query.inherited)
-        }
-        ListViewer::Public if query.deleted => return Err(caller.refusal("Sign in to see deleted videos.")),
-        viewer => viewer,
-    };
+    let viewer = viewer_of(&caller, &query)?;
     let limit = page_limit(query.limit)?;
     let sort = query.sort.unwrap_or_default();
     let after = query.cursor.as_deref().map(|cursor| position(cursor, sort)).transpose()?;
@@ -63,11 +56,13 @@ pub(super) async fn list(
     let VideoQuery { q: search, before, deleted, tag, state, visibility, captions, .. } = query;
     let language = language(&headers);
     // Ask for one more entry than needed, to find out if there is a next page.
-    let listing = VideoListing {
+    let mut listing = VideoListing {
         search,
         sort,
         language,
         before,
+        recorded_from: query.recorded_from,
+        recorded_before: query.recorded_before,
         after,
         limit: limit + 1,
         viewer,
@@ -78,6 +73,12 @@ pub(super) async fn list(
         captions,
         among,
     };
+    if let (None, Some(id)) = (&listing.after, query.after) {
+        listing.after = position_of(&app, &listing, id).await?;
+        if listing.after.is_none() {
+            return Ok(Json(Page { items: Vec::new(), next_cursor: None }));
+        }
+    }
     let mut videos = app.store.videos(&listing).await?;
     let more = videos.len() > usize::try_from(limit).unwrap_or(usize::MAX);
     videos.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
@@ -85,6 +86,51 @@ pub(super) async fn list(
     let views = videos.iter().map(|(video, _)| Box::pin(view(&app, &caller, video)));
     let items = list_items::build(views.collect()).await?;
     Ok(Json(Page { items, next_cursor }))
+}
+
+/// Count the listed videos by year and by tag.
+#[utoipa::path(
+    get, path = library::route::FILTERS, tag = "videos", operation_id = "showVideoFilters", params(FiltersQuery),
+    responses(
+        (status = 200, description = "The years and the tags.", body = VideoFilters),
+        (status = 401, description = "Nobody is signed in, and the request has `mine=true`. Or it has `all=true`, and the installation has no administrator yet."),
+    )
+)]
+pub(super) async fn filters(
+    State(app): State<App>,
+    caller: Identity,
+    Query(query): Query<FiltersQuery>,
+) -> Result<Json<VideoFilters>, ApiError> {
+    let FiltersQuery { all, mine, tag, time_zone } = query;
+    let viewer = viewer_of(&caller, &VideoQuery { all, mine, ..VideoQuery::default() })?;
+    let tags = app.store.summary(&viewer).await?.tags;
+    let listing = VideoListing { viewer, tag, ..VideoListing::default() };
+    let years = app.store.years(&listing, &zone_named(time_zone.as_deref())).await?;
+    Ok(Json(VideoFilters { years, tags }))
+}
+
+fn viewer_of(caller: &Identity, query: &VideoQuery) -> Result<ListViewer, ApiError> {
+    // Without an administrator, `all=true` needs a signature. The refusal has a text of its own in this state.
+    if query.all && matches!(caller, Identity::Anonymous { needs_setup: true, .. }) {
+        return Err(caller.refusal(""));
+    }
+    let viewer = match list_viewer(caller, query.all || query.deleted) {
+        viewer if query.mine => {
+            let person = caller.owner_id().ok_or_else(|| caller.refusal("Sign in to see your own videos."))?;
+            owner_viewer(person, query.all && viewer == ListViewer::Administrator, query.inherited)
+        }
+        ListViewer::Public if query.deleted => return Err(caller.refusal("Sign in to see deleted videos.")),
+        viewer => viewer,
+    };
+    Ok(viewer)
+}
+
+/// The place of a video in the order of a list. The video need not pass the list's filters, because it may have changed.
+async fn position_of(app: &App, list: &VideoListing, id: VideoId) -> Result<Option<VideoPosition>, ApiError> {
+    let VideoListing { sort, language, viewer, deleted, .. } = list.clone();
+    let one =
+        VideoListing { sort, language, viewer, deleted, among: Some(vec![id]), limit: 1, ..VideoListing::default() };
+    Ok(app.store.videos(&one).await?.pop().map(|(_, position)| position))
 }
 
 async fn running_broadcasts(app: &App) -> Result<Vec<VideoId>, ApiError> {

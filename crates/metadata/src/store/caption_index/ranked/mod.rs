@@ -3,10 +3,13 @@
 //! 1. `scope` selects the texts that the person may search.
 //! 2. `lookup` finds the sentences with the rarer words of the question, and `passages` scores them.
 //! 3. The best passages are read, which adds the frequent words and the distances between words.
+//! 4. `by_date` adds the videos from a year, a month or a season that the question names.
 //!
 //! FTS5's own ranking is not used. It would score every sentence with a frequent word, and count hidden videos.
 
+mod by_date;
 mod lookup;
+mod named_dates;
 mod passages;
 mod question;
 mod reader;
@@ -25,6 +28,7 @@ use sqlx::{Row as _, SqliteConnection};
 use tokio::{runtime::Handle, task::spawn_blocking};
 use triton_api::{
     Language,
+    local_time::zone_named,
     rest::viewing::{SENTENCES_MAX, Sentence, SentenceSource},
 };
 
@@ -58,6 +62,8 @@ pub struct RankedRequest {
     pub viewer: ListViewer,
     pub recorded_from: Option<Timestamp>,
     pub recorded_before: Option<Timestamp>,
+    /// The name of the zone for the dates in the question.
+    pub time_zone: Option<String>,
     /// The number of videos on earlier pages.
     pub skip: usize,
     /// The maximum number of videos, and of sentences per video.
@@ -75,6 +81,8 @@ pub struct RankedVideo {
     pub match_times_ms: Vec<u64>,
     /// The words that matched, as they are written.
     pub matched_words: Vec<String>,
+    /// True if other videos match the date in the question, and this one has only some of the words.
+    pub is_partial: bool,
 }
 
 impl CaptionIndex {
@@ -109,6 +117,7 @@ async fn answer(
         ranking.read(best).await?;
         ranking.sort(best);
     }
+    let videos = ranking.add_by_date(videos, &request.question, &zone_named(request.time_zone.as_deref())).await?;
     let page: Vec<Candidate> = videos.into_iter().skip(request.skip).take(request.limit).collect();
     ranking.describe(&page, request.sentences).await
 }
@@ -199,6 +208,7 @@ impl Ranking<'_> {
                 sentences: best,
                 match_times_ms,
                 matched_words: Vec::from_iter(words),
+                is_partial: candidate.is_partial,
             });
         }
         Ok(described)

@@ -74,6 +74,8 @@ pub(super) struct Candidate {
     pub(super) title: TitleMatch,
     /// True if its title has `C` and the question `C++`, for example. Such a title does not put it first.
     pub(super) has_other_signs: bool,
+    /// True if other videos match the date in the question, and this one has only some of the words.
+    pub(super) is_partial: bool,
     pub(super) hits: Vec<Hit>,
     pub(super) score: f32,
 }

@@ -238,6 +238,6 @@ fn is_function_word(typed: &str) -> bool {
     FUNCTION_WORDS.iter().any(|(words, _)| is_in(words, typed))
 }
 
-fn is_in(words: &str, typed: &str) -> bool {
+pub(super) fn is_in(words: &str, typed: &str) -> bool {
     words.split(' ').any(|word| word == typed)
 }

@@ -201,6 +201,18 @@ impl<'a> Scope<'a> {
         Ok(found.into_iter().filter_map(place).filter(|(video, _)| self.is_visible[video.number]).collect())
     }
 
+    /// The videos that were recorded, or else uploaded, in one of these periods. The earliest is first.
+    pub(super) async fn recorded_in(&mut self, ranges_ms: &[[i64; 2]]) -> sqlx::Result<Vec<VideoPlace>> {
+        let mut query =
+            QueryBuilder::new("SELECT json_group_array(v.row_id ORDER BY v.recorded_ms, v.id) FROM json_each(");
+        query.push_bind(serde_json::json!(ranges_ms).to_string());
+        query.push(") p CROSS JOIN videos v ON v.recorded_ms >= p.value ->> 0 AND v.recorded_ms < p.value ->> 1");
+        let mut rows: Vec<i64> = fetch(self.connection, query).await?;
+        rows.dedup();
+        let place = |row| Some(VideoPlace { row, number: *self.list.numbers.get(&row)? });
+        Ok(rows.into_iter().filter_map(place).filter(|video| self.is_visible[video.number]).collect())
+    }
+
     /// Reads sentences. It skips the ids that do not exist.
     pub(super) async fn lines(&mut self, mut ids: Vec<i64>) -> sqlx::Result<Vec<Line>> {
         ids.retain(|id| self.mask.get(slot(id >> NUMBER_BITS)) == Some(&1));
