@@ -12,8 +12,9 @@ use crate::commands::{
     comment_command::CommentCommand, group_command::GroupCommand, job_command::JobCommand,
     machine_command::MachineCommand, mail_command::MailCommand, metadata::MetadataCommand, node_command::NodeCommand,
     platform_command::PlatformCommand, rebalance_command::RebalanceCommand, search_command::SearchCommand,
-    slides_command::SlidesCommand, stream_command::StreamCommand, token_command::TokenCommand,
-    user_command::UserCommand, video_command::VideoCommand, webhook_command::WebhookCommand, year_command::YearCommand,
+    site_command::SiteCommand, slides_command::SlidesCommand, stream_command::StreamCommand,
+    token_command::TokenCommand, user_command::UserCommand, video_command::VideoCommand,
+    webhook_command::WebhookCommand, year_command::YearCommand,
 };
 use crate::import::ImportArguments;
 
@@ -106,6 +107,9 @@ pub(crate) enum Command {
     /// Manage groups: list, add, rename, join, leave, remove
     #[command(subcommand)]
     Group(GroupCommand),
+    /// Set up the site: show, set, steps
+    #[command(subcommand)]
+    Site(SiteCommand),
     /// Manage e-mail: test, address, notices
     #[command(subcommand)]
     Mail(MailCommand),

@@ -22,6 +22,7 @@ pub(crate) mod platform_command;
 mod poster_command;
 pub(crate) mod rebalance_command;
 pub(crate) mod search_command;
+pub(crate) mod site_command;
 pub(crate) mod slides_command;
 pub(crate) mod stream_command;
 pub(crate) mod token_command;
@@ -56,6 +57,7 @@ pub(crate) async fn run(session: &Session, command: Command) -> Result<(), Failu
         Command::User(command) => user_command::run(session, command).await,
         Command::Group(command) => group_command::run(session, command).await,
         Command::Certificate(command) => certificate_command::run(session, command).await,
+        Command::Site(command) => site_command::run(session, command).await,
         Command::Mail(command) => mail_command::run(session, command).await,
         Command::Year(command) => year_command::run(session, command).await,
         Command::Token(command) => token_command::run(session, command).await,

@@ -210,7 +210,11 @@ pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), F
         UserCommand::Add { name, role, groups, display_name, password_file, email } => {
             let password = Some(password_input::read_new(password_file.as_deref())?);
             let new = NewUser { name, password, display_name, role: role.into(), groups, email };
-            session.output.show(&session.client.add_user(&new).await?, render_one)
+            session.output.show(&session.client.add_user(&new).await?, render_one)?;
+            if new.role == Role::Admin {
+                super::site_command::advise_on_audience(session).await;
+            }
+            Ok(())
         }
         UserCommand::Set { name, changes } => {
             let user = find(session, &name).await?;

@@ -36,7 +36,7 @@ use crate::{
     Identity,
     audit::{AuditDetail, Unaudited},
     grant::Grants,
-    identity::open_mode::is_from_this_machine,
+    identity::open_mode::{is_from_this_machine, is_loopback},
     mail::limits::MailLimits,
     passwords::login_limits::LoginLimits,
     people::users,
@@ -153,6 +153,12 @@ impl Accounts {
     /// See [`AccountsConfig::sends_mail`].
     pub fn sends_mail(&self) -> bool {
         self.0.config.sends_mail
+    }
+
+    /// Returns true if the settings let other machines reach the site.
+    pub fn is_on_network(&self) -> bool {
+        let config = &self.0.config;
+        !config.is_local && !config.public_url.as_ref().is_some_and(|url| is_loopback(url.host()))
     }
 
     /// Identifies the caller of all routes that `router` has so far, and logs their changes.

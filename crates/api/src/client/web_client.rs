@@ -18,6 +18,7 @@ use crate::{
     rest::{
         caption::{self, Caption, CaptionQuery},
         share::{self, NewShareLink, ShareLink},
+        site::{self, NextSteps, Site},
         slides::{self, Slides},
         storage::HASH_HEADER,
         transcription::{self, NewTranscription, Transcription},
@@ -85,6 +86,16 @@ impl WebClient {
     /// One page of the videos that match a search.
     pub async fn search(&self, query: &SearchQuery) -> Result<Page<FoundVideo>, ClientError> {
         self.get(&format!("{}?{}", viewing::route::SEARCH, query_string(query))).await
+    }
+
+    /// The settings of the site.
+    pub async fn site(&self) -> Result<Site, ClientError> {
+        self.get(site::route::SITE).await
+    }
+
+    /// The state of the steps that follow the setup.
+    pub async fn next_steps(&self) -> Result<NextSteps, ClientError> {
+        self.get(site::route::NEXT_STEPS).await
     }
 
     /// One video.

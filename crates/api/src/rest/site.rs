@@ -15,6 +15,8 @@ pub mod route {
     pub const SITE: &str = "/api/v1/site";
     /// Read, replace and remove the logo.
     pub const LOGO: &str = "/api/v1/site/logo";
+    /// The state of the steps that follow the setup.
+    pub const NEXT_STEPS: &str = "/api/v1/site/next-steps";
 }
 
 /// The name of a site until an administrator chooses one.
@@ -83,4 +85,31 @@ pub struct SitePatch {
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
     #[schema(value_type = Option<Vec<Role>>)]
     pub second_factor_roles: Option<Option<Vec<Role>>>,
+}
+
+/// The steps that follow the setup, as the web service that answers sees them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct NextSteps {
+    /// Done if the service listens on a network address, or has a public URL or a trusted proxy.
+    pub other_devices: StepState,
+    /// Done if the service has a valid certificate, or else a public URL with HTTPS.
+    pub https: StepState,
+    /// Done if the site has a second account.
+    pub people: StepState,
+    /// Done if the service has a mail server and a public URL, and no mails are stuck.
+    pub mail: StepState,
+    /// Done if the last backup is recent, and not known to be on the disk with the videos.
+    pub backups: StepState,
+}
+
+/// The state of a step.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum StepState {
+    /// Nobody has begun it.
+    ToDo,
+    /// It was begun, but does not work as it should.
+    NeedsAttention,
+    /// Nothing is left to do.
+    Done,
 }

@@ -7,6 +7,7 @@ mod failed_videos;
 mod health_recorder;
 mod hosts;
 mod names;
+pub(crate) mod next_steps;
 pub(crate) mod routes;
 mod verdicts;
 

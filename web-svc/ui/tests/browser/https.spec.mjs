@@ -24,6 +24,8 @@ const test = base.extend({
     const created = await request.post(`${installation.url}/api/v1/setup`, { data });
     await expect(created).toBeOK();
     const [cookie] = created.headers()['set-cookie'].split(';');
+    const steps = await request.get(`${installation.url}/api/v1/site/next-steps`, { headers: { cookie } });
+    expect(await steps.json()).toMatchObject({ https: 'done', mail: 'to-do' });
 
     const authority = await request.get(`${installation.url}/ca.pem`);
     await writeFile(path.join(installation.dir, 'ca.pem'), await authority.body());

@@ -31,6 +31,7 @@ test('a confirmed address brings back a forgotten password', async ({ installati
   const session = await openSession();
   const { page } = session;
   await session.send('POST', '/setup', { ...ADMIN, token: await readSetupToken(installation) });
+  expect(await session.send('GET', '/site/next-steps')).toMatchObject({ other_devices: 'done', https: 'to-do', mail: 'done' });
 
   async function openLinkFromMail(pattern) {
     await expect.poll(mailbox.read).toMatch(pattern);

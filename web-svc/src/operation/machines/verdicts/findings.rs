@@ -24,7 +24,7 @@ use super::{
 };
 
 /// A weekly backup stays below this age.
-const BACKUP_DAYS_MAX: u64 = 8;
+pub(in super::super) const BACKUP_DAYS_MAX: u64 = 8;
 /// The time that an administrator gets to add space.
 const SPACE_DAYS_MIN: u64 = 30;
 /// Work that is unfinished after this time has probably stopped.

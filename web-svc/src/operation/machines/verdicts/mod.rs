@@ -31,8 +31,8 @@ use triton_api::{
 use triton_cluster::nodes::survey::Survey;
 use triton_records::WorkKind;
 
-pub(super) use self::placement_findings::SURVIVAL_CODES;
 use self::storage::Storage;
+pub(super) use self::{findings::BACKUP_DAYS_MAX, placement_findings::SURVIVAL_CODES};
 use crate::messages::mail::trouble::Trouble;
 
 /// Everything that the verdicts depend on.

@@ -1,0 +1,69 @@
+//! `tritonctl site`.
+
+use clap::Subcommand;
+use triton_api::rest::site::{NextSteps, Site, SitePatch};
+
+use super::video_command::VisibilityName;
+use crate::{
+    connection::Session,
+    failure::Failure,
+    table::{self, enum_name, fields},
+};
+
+const PUBLIC_UPLOADS: &str = "Uploads that name no audience are public on this site. To keep them to people with an \
+                              account, run `tritonctl site set --default-visibility internal` as an administrator.";
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum SiteCommand {
+    /// Show the name of the site, and the audience of new uploads
+    Show,
+    /// Choose the audience of new uploads
+    Set {
+        /// The people who can watch an upload that names no audience. Existing videos keep theirs
+        #[arg(long, value_enum, value_name = "VISIBILITY")]
+        default_visibility: VisibilityName,
+    },
+    /// Show the steps that follow the setup, each with its state and its guide
+    Steps,
+}
+
+pub(super) async fn run(session: &Session, command: SiteCommand) -> Result<(), Failure> {
+    match command {
+        SiteCommand::Show => session.output.show(&session.client.site().await?, render)?,
+        SiteCommand::Set { default_visibility } => {
+            let patch = SitePatch { default_visibility: Some(Some(default_visibility.into())), ..SitePatch::default() };
+            return session.output.show(&session.client.edit_site(&patch).await?, render);
+        }
+        SiteCommand::Steps => {
+            session.output.show(&session.client.next_steps().await?, |steps| render_steps(session, *steps))?;
+        }
+    }
+    advise_on_audience(session).await;
+    Ok(())
+}
+
+/// Says how to choose the audience of new uploads if nobody has done so. The command succeeds without this advice.
+pub(super) async fn advise_on_audience(session: &Session) {
+    if !session.output.is_json() && session.client.site().await.is_ok_and(|site| site.default_visibility.is_none()) {
+        session.output.note(PUBLIC_UPLOADS);
+    }
+}
+
+fn render(site: &Site) -> String {
+    fields(&[("Name", site.name.clone()), ("New uploads", enum_name(&site.default_visibility.unwrap_or_default()))])
+}
+
+fn render_steps(session: &Session, steps: NextSteps) -> String {
+    let mut rows = table::with_headings(&["STEP", "STATE", "GUIDE"]);
+    for (name, state, guide) in [
+        ("Other devices", steps.other_devices, "accounts#other-devices"),
+        ("HTTPS", steps.https, "https"),
+        ("People", steps.people, "accounts#inviting-people"),
+        ("Mail", steps.mail, "mail"),
+        ("Backups", steps.backups, "backup"),
+    ] {
+        let address = format!("{}/help/run/{guide}", session.server());
+        table::add(&mut rows, [name.to_owned(), enum_name(&state).replace('-', " "), address]);
+    }
+    table::render(&rows, "")
+}
