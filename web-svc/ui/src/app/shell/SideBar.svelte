@@ -27,6 +27,7 @@
   {#each main as place (place.page)}
     <a class="nav-item" href={place.path} aria-current={place === current ? 'page' : undefined}>
       <Icon icon={place.icon} /><span class="label">{place.name}</span>
+      {#if place.shortName}<span class="label short">{place.shortName}</span>{/if}
     </a>
   {/each}
   {#if session.user}

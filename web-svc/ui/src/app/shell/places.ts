@@ -29,6 +29,8 @@ export interface Place extends Link {
   icon: IconNode;
   /** The tab bar of phones has room for five. The account menu shows the others there. */
   isInBar: boolean;
+  /** Replaces a name that is too long for the narrow sidebar. */
+  shortName?: string;
   /** The pages of this place, if it has several. */
   tabs?: Link[];
 }
@@ -74,7 +76,8 @@ function administration(): Place {
   const tabs = session.hasAccount
     ? [people, link('activity', m.shell_activity()), ...ofEverySite, link('platforms', m.lti_platforms())]
     : ofEverySite;
-  return { ...(session.hasAccount ? people : settings), name: m.shell_administration(), icon: SlidersHorizontal, isInBar: false, tabs };
+  const names = { name: m.shell_administration(), shortName: m.shell_administration_short() };
+  return { ...(session.hasAccount ? people : settings), ...names, icon: SlidersHorizontal, isInBar: false, tabs };
 }
 
 function link(page: Route['page'], name: string): Link {

@@ -114,7 +114,7 @@
 <style>
   .result {
     display: grid;
-    grid-template: auto 1fr / 10.5rem minmax(0, 1fr);
+    grid-template: auto 1fr / min(10.5rem, 36%) minmax(0, 1fr);
     gap: 0.5rem 0.875rem;
     padding: var(--space-4) 0;
     border-top: 1px solid var(--line);
