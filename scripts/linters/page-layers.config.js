@@ -15,7 +15,7 @@ const FOLDERS = [
   'components',
   ...layer('video', 'audience lists cards player slides details status transfer'),
   ...layer('library', 'statistics sharing actions search comments captions replace guest live collections assignments'),
-  ...layer('site', 'mail second-factor entrance lti account people machines notices webhooks settings help'),
+  ...layer('site', 'mail second-factor settings entrance lti account people machines notices webhooks help'),
   ...layer('app', 'watch edit cut collection home studio upload record embed shell course start'),
 ];
 

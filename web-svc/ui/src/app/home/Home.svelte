@@ -69,6 +69,8 @@
   {/await}
 {/if}
 
+{#if lists?.ready && lists.Steps}<lists.Steps />{/if}
+
 {#if !lists?.ready}
   <div aria-busy="true">
     {#if expectsBegun()}<CardRow title={m.home_continue()} count={8}><SkeletonCards count={8} /></CardRow>{/if}

@@ -1,9 +1,10 @@
 /** The lists of the home page. */
 
-import { flushSync } from 'svelte';
+import { flushSync, type Component } from 'svelte';
 import { getVideo, listVideos } from '../../api/client';
 import { forgetLocalPosition, listLocalPositions } from '../../api/library/local-positions';
 import { RequestFailed } from '../../api/problem';
+import { session } from '../../api/session.svelte';
 import type { Video } from '../../api/video';
 import { deletePosition, listContinue, savePosition, type SeenVideo } from '../../api/library/watching';
 import { hideCard, removeWithUndo } from '../../library/actions/video-actions';
@@ -14,6 +15,8 @@ import { m } from '../../paraglide/messages';
 import { isBegun, takeLastWatched } from '../../video/details/resume';
 import { VideoList } from '../../video/lists/video-list.svelte';
 
+/** In a large school, many lessons are live at once. */
+const LIVE_VIDEOS = 100;
 /** Enough for the longest row. */
 const ROW_VIDEOS = 12;
 /** For people without an account, each of them is a request. */
@@ -27,10 +30,13 @@ const HAD_BEGUN = 'had-begun';
 export class HomeLists {
   live: Video[] = $state.raw([]);
   begun: SeenVideo[] = $state.raw([]);
+  /** The next steps of an administrator. */
+  Steps: Component | null = $state.raw(null);
   readonly newest: VideoList;
   readonly #isSignedIn: boolean;
   #isLiveKnown: boolean = $state(false);
   #isBegunKnown: boolean = $state(false);
+  #areStepsKnown: boolean = $state(false);
 
   constructor(isSignedIn: boolean) {
     this.#isSignedIn = isSignedIn;
@@ -39,7 +45,7 @@ export class HomeLists {
 
   /** True when all lists are there. They appear together, so that nothing moves. */
   get ready(): boolean {
-    return this.#isLiveKnown && this.#isBegunKnown && (this.newest.items.length > 0 || !this.newest.loading);
+    return this.#isLiveKnown && this.#isBegunKnown && this.#areStepsKnown && (this.newest.items.length > 0 || !this.newest.loading);
   }
 
   /** Call the answer when the page goes. */
@@ -48,6 +54,7 @@ export class HomeLists {
     if (watched && this.#isBegunKnown) this.#showWatched(watched);
     void this.#loadLive();
     void this.#loadBegun();
+    void this.#loadSteps();
     return this.newest.open();
   }
 
@@ -68,12 +75,11 @@ export class HomeLists {
   async #loadLive(): Promise<void> {
     const timer = setTimeout(() => (this.#isLiveKnown = true), ROW_WAIT_MS);
     // The home page is useful without this list.
-    const fresh = await listVideos({ live: true, all: this.#isSignedIn, limit: ROW_VIDEOS }).catch(() => null);
+    const fresh = await listVideos({ live: true, all: this.#isSignedIn, limit: LIVE_VIDEOS }).catch(() => null);
     clearTimeout(timer);
     // An older web service ignores the filter.
     const live = fresh?.items.filter((video) => video.live) ?? [];
-    // At the top of the page, people must notice that a lesson has begun.
-    if (this.#isLiveKnown && scrollY > 0) holdStill(() => (this.live = live));
+    if (this.#isLiveKnown) holdStill(() => (this.live = live));
     else this.live = live;
     this.#isLiveKnown = true;
   }
@@ -91,6 +97,18 @@ export class HomeLists {
       else holdStill(() => (this.begun = fresh.items));
     }
     this.#isBegunKnown = true;
+  }
+
+  async #loadSteps(): Promise<void> {
+    const timer = setTimeout(() => (this.#areStepsKnown = true), ROW_WAIT_MS);
+    if (session.isAdmin && session.hasAccount) {
+      // The home page is useful without them.
+      const steps = await import('../../site/settings/HomeSteps.svelte').catch(() => null);
+      await steps?.prepare();
+      this.Steps = steps?.default ?? null;
+    }
+    clearTimeout(timer);
+    this.#areStepsKnown = true;
   }
 
   /** Most people return from a video. If the page showed its new position later, something would move. */
@@ -130,6 +148,8 @@ async function listBegunHere(): Promise<Page<SeenVideo>> {
 
 /** The row may come or go above what people look at. Some browsers would move everything below it. */
 function holdStill(change: () => void): void {
+  // At the top of the page, people must notice a new row, such as a lesson that has begun.
+  if (scrollY <= 0) return change();
   const top_px = (): number => document.querySelector('.grid')?.getBoundingClientRect().top ?? 0;
   const before_px = top_px();
   flushSync(change);

@@ -8,7 +8,10 @@
   import { loginPath } from '../../lib/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
-  import { pageTitle } from '../../components/branding/site.svelte';
+  import { pageTitle, site } from '../../components/branding/site.svelte';
+  import { changeSite } from '../../api/site/site';
+  import type { Visibility } from '../../api/video';
+  import DefaultAudience from '../settings/DefaultAudience.svelte';
   import Entrance from './Entrance.svelte';
   import { focusFirstEmpty } from '../../components/fields/focus-first-empty';
   import { closeOpenVideos, countOpenVideos } from './open-videos';
@@ -21,7 +24,9 @@
   /** Undefined while the page counts, and null if the number is unknown. */
   let openCount = $state<number | null>();
   let closesVideos = $state(true);
-  let isClosing = $state(false);
+  let audience = $state<Visibility | null>(site.current.default_visibility === 'private' ? 'private' : 'internal');
+  /** The work that follows the creation of the account. It can be repeated after a failure. */
+  let step = $state<'audience' | 'videos'>();
 
   const { needsSetup, open } = $derived(session);
 
@@ -39,17 +44,23 @@
   }
 
   async function protect(): Promise<void> {
-    if (!isClosing) await session.setUp(name.trim(), password, token);
-    isClosing = closesVideos && openCount !== 0;
-    if (isClosing) await closeOpenVideos();
+    if (!step) await session.setUp(name.trim(), password, token);
+    if (closesVideos && openCount !== 0 && step !== 'audience') {
+      step = 'videos';
+      await closeOpenVideos();
+    }
+    step = 'audience';
+    site.show(await changeSite({ default_visibility: audience }));
   }
 </script>
 
 <svelte:head><title>{pageTitle(session.open ? m.shell_protect() : m.account_welcome())}</title></svelte:head>
 <svelte:window onhashchange={() => (token = setupToken(location.hash))} />
 
-{#if isClosing}
-  <Entrance title={m.shell_protect()} hint={attempt.error ? m.account_closing_failed() : m.account_closing()} {picture}>
+{#if step}
+  {@const failed = step === 'videos' ? m.account_closing_failed() : m.site_setup_failed()}
+  {@const running = step === 'videos' ? m.account_closing() : m.site_setup_saving()}
+  <Entrance title={m.shell_protect()} hint={attempt.error ? failed : running} {picture}>
     {#if attempt.error}
       <Notice error={attempt.error} />
       <button class="button primary" type="button" onclick={submit}>{m.shell_try_again()}</button>
@@ -71,6 +82,7 @@
       {#if attempt.error}<Notice error={attempt.error} />{/if}
       <UserNameField bind:value={name} />
       <PasswordField label={m.account_password()} isNew bind:value={password} />
+      <DefaultAudience value={audience} onChange={(chosen) => (audience = chosen)} isSetup />
       {#if openCount !== undefined && openCount !== 0}
         <div>
           {#if openCount}<p>{m.account_open_videos({ count: openCount })}</p>{/if}

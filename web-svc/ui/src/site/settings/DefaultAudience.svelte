@@ -11,16 +11,19 @@
     /** Null if the site has no audience for new uploads. */
     value: Visibility | null;
     onChange: (value: Visibility | null) => void;
+    /** True while the site gets its first account. */
+    isSetup?: boolean;
   }
-  const { value, onChange }: Props = $props();
+  const { value, onChange, isSetup = false }: Props = $props();
 
   const UNSET = { name: m.site_audience_unset, explanation: m.site_audience_unset_hint, icon: History };
+  const AT_SETUP: Visibility[] = ['internal', 'private', 'public'];
 
   const group = $props.id();
   // Without accounts, the other two mean nothing. One that was chosen earlier stays visible.
   const isOffered = (choice: Visibility): boolean =>
     !session.open || ['public', 'unlisted', site.current.default_visibility].includes(choice);
-  const choices = $derived([null, ...(Object.keys(AUDIENCES) as Visibility[]).filter(isOffered)]);
+  const choices = $derived(isSetup ? AT_SETUP : [null, ...(Object.keys(AUDIENCES) as Visibility[]).filter(isOffered)]);
 </script>
 
 <fieldset class="field">
@@ -38,8 +41,10 @@
       </label>
     {/each}
   </div>
-  <p class="hint">
-    {m.site_audience_hint()}
-    {#if session.open}{m.sharing_needs_accounts()} <a href="/setup">{m.shell_protect()}</a>{/if}
-  </p>
+  {#if !isSetup}
+    <p class="hint">
+      {m.site_audience_hint()}
+      {#if session.open}{m.sharing_needs_accounts()} <a href="/setup">{m.shell_protect()}</a>{/if}
+    </p>
+  {/if}
 </fieldset>
