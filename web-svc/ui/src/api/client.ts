@@ -28,19 +28,7 @@ export function forVersion(url: string, generation: number | undefined): string 
 
 export async function listVideos(query: VideoQuery, signal?: AbortSignal): Promise<VideoPage> {
   const params = new URLSearchParams();
-  if (query.q) params.set('q', query.q);
-  if (query.cursor) params.set('cursor', query.cursor);
-  if (query.before) params.set('before', query.before);
-  if (query.limit) params.set('limit', String(query.limit));
-  if (query.sort) params.set('sort', query.sort);
-  if (query.state) params.set('state', query.state);
-  if (query.visibility) params.set('visibility', query.visibility);
-  if (query.all) params.set('all', 'true');
-  if (query.mine) params.set('mine', 'true');
-  if (query.live) params.set('live', 'true');
-  if (query.tag) params.set('tag', query.tag);
-  if (query.captions) params.set('captions', query.captions);
-  if (query.deleted) params.set('deleted', 'true');
+  for (const [name, value] of Object.entries(query)) if (value) params.set(name, String(value));
   const suffix = params.size > 0 ? `?${params}` : '';
   try {
     const response = await request(VIDEOS + suffix, { signal });

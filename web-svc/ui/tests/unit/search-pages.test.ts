@@ -40,7 +40,7 @@ it.each([
   [{ age: 'dates', from: '2026-03-29', to: '2026-03-29' }, { recorded_from: '2026-03-28T23:00:00.000Z', recorded_before: '2026-03-29T22:00:00.000Z' }],
 ])('the server applies the filters %j', async (filters, expected) => {
   vi.stubEnv('TZ', 'Europe/Berlin').setSystemTime('2026-12-22T12:00:00Z');
-  expect((await search(filters)).query).toEqual({ q: 'sea', match: 'best', limit: '24', ...expected });
+  expect((await search(filters)).query).toEqual({ q: 'sea', match: 'best', limit: '24', time_zone: 'Europe/Berlin', ...expected });
 });
 
 it('a search in titles leaves out everything that is only in the video', async () => {

@@ -16,7 +16,7 @@ it('videos are grouped by the month of their recording, or else of their upload'
     recorded.map((recorded_at) => ({ created_at, recorded_at })),
     'en',
   );
-  expect(months.map(({ month, videos }) => [month, videos.length])).toEqual([
+  expect(months.map(({ name, videos }) => [name, videos.length])).toEqual([
     ['December 2026', 1],
     ['July 2026', 2],
     ['July 2025', 1],

@@ -42,7 +42,8 @@ export function isTooLong(q: string): boolean {
 
 /** The best videos and their best moments come first. */
 export function searchVideos(query: SearchQuery, signal?: AbortSignal): Promise<Schemas['Page_FoundVideo']> {
-  return bodyOf(api.GET('/api/v1/search', { params: { query: { ...query, match: 'best' } }, signal }));
+  const time_zone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+  return bodyOf(api.GET('/api/v1/search', { params: { query: { ...query, time_zone, match: 'best' } }, signal }));
 }
 
 export async function savePosition(id: string, position_ms: number, generation?: number): Promise<void> {

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { Tag } from 'lucide';
+  import { Calendar, Grid3x3, Tag } from 'lucide';
   import { untrack } from 'svelte';
   import { tagsOf, type Video } from '../../api/video';
   import ChoiceChip from '../../components/fields/ChoiceChip.svelte';
@@ -16,13 +16,27 @@
   import { begunPositions } from '../../video/details/resume';
   import NoVideos from './NoVideos.svelte';
   import { VideoList } from '../../video/lists/video-list.svelte';
-  import { groupByMonth } from './video-months';
+  import Icon from '../../components/Icon.svelte';
+  import { readChoice, saveChoice } from '../../lib/storage';
+  import { videosQuery } from '../../video/lists/list-queries';
+  import { FilterValues } from './video-filters.svelte';
+  import { groupByMonth, groupByYear } from './video-months';
+  import Years from './Years.svelte';
 
-  const { sort, mine, tag }: VideoFilters = $props();
+  const { sort, mine, tag, year }: VideoFilters = $props();
+
+  const GRID = 'video-grid';
+  const DENSE_PAGE_VIDEOS = 60;
+
+  const filters = $derived({ sort, mine, tag, year });
+  const path = $derived(videosPath(filters));
+  const isByRecording = $derived(sort?.startsWith('recorded') ?? false);
+  let chosenGrid = $state(readChoice(GRID));
+  const dense = $derived(chosenGrid ? chosenGrid === 'dense' : isByRecording);
 
   // The list depends on the person, so it waits for the session.
   const all = $derived(session.user !== null);
-  const list = $derived(session.settled ? navigation.keep(`videos ${all} ${videosPath({ sort, mine, tag })}`, () => new VideoList({ all, sort, mine, tag })) : null);
+  const list = $derived(session.settled ? navigation.keep(`videos ${all} ${path}`, () => untrack(createList)) : null);
   $effect(() => {
     const opened = list;
     return untrack(() => opened?.open());
@@ -34,15 +48,33 @@
     if (session.settled) begunPositions(all).then((positions) => (begun = positions), () => undefined);
   });
 
-  const months = $derived(sort?.startsWith('recorded') ? groupByMonth(list?.items ?? []) : null);
-  /** The tags of the videos that have loaded, by their lower case. The chosen one comes last, so that its spelling wins. */
+  const offered = $derived(navigation.keep(`video filters ${all}`, () => new FilterValues()));
+  $effect(() => (session.settled ? offered.load({ all, mine, tag }) : undefined));
+
+  // Over many years, most months would not fill one line of small pictures.
+  const groupByPeriod = $derived(dense && !year ? groupByYear : groupByMonth);
+  const periods = $derived(isByRecording ? groupByPeriod(list?.items ?? []) : null);
+  /** The most used tags and those of the loaded videos, by their lower case. The chosen one comes last, so that its spelling wins. */
   const tags = $derived.by(() => {
-    const names = [...(list?.items.flatMap(tagsOf) ?? []), ...(tag ? [tag] : [])];
+    const names = [...offered.tags, ...(list?.items.flatMap(tagsOf) ?? []), ...(tag ? [tag] : [])];
     return Object.values(Object.fromEntries(names.map((name) => [name.toLowerCase(), name]))).sort((a, b) => a.localeCompare(b));
   });
 
+  function createList(): VideoList {
+    return new VideoList(videosQuery(filters), dense ? DENSE_PAGE_VIDEOS : undefined);
+  }
+
   function choose(changes: VideoFilters): void {
-    navigation.replace(videosPath({ sort, mine, tag, ...changes }));
+    navigation.replace(videosPath({ ...filters, ...changes }));
+  }
+
+  function chooseYear(chosen: string | undefined): void {
+    choose({ year: chosen, sort: chosen ? (sort ?? 'recorded-oldest') : sort });
+  }
+
+  function toggleGrid(): void {
+    chosenGrid = dense ? 'cards' : 'dense';
+    saveChoice(GRID, chosenGrid);
   }
 </script>
 
@@ -71,27 +103,35 @@
     />
   {/if}
 </div>
+{#if !list?.empty || year}
+  <div class="views">
+    <Years years={offered.years} chosen={year} onChoose={chooseYear} />
+    <button class="chip" type="button" aria-pressed={dense} aria-label={m.home_dense()} title={m.home_dense()} onclick={toggleGrid}><Icon icon={Grid3x3} /></button>
+  </div>
+{/if}
 
 {#snippet cards(videos: Video[], level: 2 | 3)}
   {#each videos as video (video.id)}
-    <VideoCard {video} position_ms={begun.get(video.id)} {level} entries={list ? videoEntries(video, list) : []} />
+    <VideoCard {video} position_ms={begun.get(video.id)} {level} entries={list && !dense ? videoEntries(video, list) : []} />
   {/each}
 {/snippet}
 
-{#if list?.empty && tag}
+{#if list?.empty && year}
+  <EmptyState title={m.home_none_in_year({ year })} icon={Calendar} level={2}><a class="button" href={videosPath()}>{m.home_all_videos()}</a></EmptyState>
+{:else if list?.empty && tag}
   <EmptyState title={m.home_no_tagged({ tag })} icon={Tag} level={2}><a class="button" href={videosPath()}>{m.home_all_videos()}</a></EmptyState>
 {:else if list?.empty}
   <NoVideos />
-{:else if months}
-  {#each months as { month, videos } (month)}
+{:else if periods}
+  {#each periods as { name, videos } (name)}
     <section class="section">
-      <div class="section-head"><h2>{month}</h2></div>
-      <ul class="grid">{@render cards(videos, 3)}</ul>
+      <div class="section-head"><h2>{name}</h2></div>
+      <ul class={['grid', { dense }]} data-list={path}>{@render cards(videos, 3)}</ul>
     </section>
   {/each}
-  {#if !list || list.loading}<ul class="grid" aria-busy="true"><SkeletonCards count={24} /></ul>{/if}
+  {#if !list || list.loading}<ul class={['grid', { dense }]} aria-busy="true"><SkeletonCards count={24} /></ul>{/if}
 {:else}
-  <ul class="grid" aria-busy={!list || list.loading}>
+  <ul class={['grid', { dense }]} data-list={path} aria-busy={!list || list.loading}>
     {@render cards(list?.items ?? [], 2)}
     {#if !list || list.loading}<SkeletonCards count={24} />{/if}
   </ul>
@@ -105,5 +145,41 @@
 
   .section-head > h1 {
     flex: 1 0 auto;
+  }
+
+  .views {
+    display: flex;
+    align-items: center;
+    gap: var(--space-2);
+    margin: calc(-1 * var(--space-3)) 0 var(--space-3);
+  }
+
+  .section:has(.dense) {
+    margin-bottom: var(--space-2);
+  }
+
+  .section:has(.dense) .section-head {
+    margin-bottom: 0;
+  }
+
+  .dense {
+    grid-template-columns: repeat(auto-fill, minmax(min(9rem, 30%), 1fr));
+    gap: var(--space-2) var(--space-1);
+  }
+
+  .dense :global(.card-title) {
+    display: block;
+    margin-top: var(--space-1);
+    padding: 0;
+    font-size: var(--text-xs);
+    font-weight: 500;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+
+  .dense :global(:is(.card > p, .state, .soon > *, .skeleton.meta)),
+  .dense :global(.card::before),
+  .dense :global(.card-link::after) {
+    display: none;
   }
 </style>

@@ -26,6 +26,7 @@
   import Icon from '../../components/Icon.svelte';
   import type { MenuEntry } from '../../components/menu/Menu.svelte';
   import SelectionBar, { type SelectionAction } from '../../components/SelectionBar.svelte';
+  import { studioQuery } from '../../video/lists/list-queries';
   import { VideoList } from '../../video/lists/video-list.svelte';
   import { focusedField, navigation } from '../../lib/routing/navigation.svelte';
   import { studioPath, type StudioFilters } from '../../lib/routing/route';
@@ -109,8 +110,7 @@
   });
 
   function createList(): VideoList {
-    // Without accounts, videos have no owner.
-    const created = new VideoList({ ...filters, all: true, mine: session.hasAccount, inherited: true }, PAGE_VIDEOS);
+    const created = new VideoList(studioQuery(filters), PAGE_VIDEOS);
     Object.assign(last, { path, list: created });
     return created;
   }
@@ -172,7 +172,7 @@
   {/each}
 {/snippet}
 
-<div class="studio">
+<div class="studio" data-list={path}>
   <div class="list">
     <h1>{m.shell_studio()}</h1>
     {#if list.empty && path === studioPath()}

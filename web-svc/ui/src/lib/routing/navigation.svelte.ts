@@ -63,7 +63,8 @@ class Navigation {
     return [...this.#entries.values()].flatMap(({ kept }) => [...kept.values()]);
   }
 
-  go(target: string): void {
+  /** `list` is the address of the list that has led there. Links take it from the attribute `data-list` around them. */
+  go(target: string, list?: string): void {
     const path = inCourse(target);
     if (path === location.pathname + location.search) {
       // Without a connection, the page of this address has not appeared. Another click tries again.
@@ -75,7 +76,7 @@ class Navigation {
       return;
     }
     const before = location.pathname;
-    history.pushState(withLaunch({ index: this.#entry.index + 1 }), '', path);
+    history.pushState(withLaunch({ index: this.#entry.index + 1, list }), '', path);
     this.#arrive();
     this.#entry.before = before;
   }
@@ -181,5 +182,5 @@ export function followLink(event: MouseEvent): void {
   if (parseRoute(link.pathname, link.search).page === 'unknown') return;
   if (link.hash && link.pathname === location.pathname) return;
   event.preventDefault();
-  navigation.go(link.pathname + link.search + link.hash);
+  navigation.go(link.pathname + link.search + link.hash, link.closest<HTMLElement>('[data-list]')?.dataset.list);
 }

@@ -8,7 +8,7 @@ export type Route =
   | ({ page: 'search'; q: string } & SearchFilters)
   | { page: 'history' }
   | { page: 'collections' }
-  | { page: 'collection'; id: string; q?: string; share?: boolean; tab?: DeskTab }
+  | { page: 'collection'; id: string; q?: string; share?: boolean; confirmation?: boolean; tab?: DeskTab }
   | { page: 'saved'; q?: string }
   | ({ page: 'studio' } & StudioFilters)
   | { page: 'upload'; collection?: string }
@@ -62,6 +62,8 @@ export interface VideoFilters {
   /** Only the person's own videos. */
   mine?: boolean;
   tag?: string;
+  /** Only videos that were recorded, or else uploaded, in this year. */
+  year?: string;
 }
 
 const STUDIO_SORTS = [...SORTS, 'largest'] as const;
@@ -140,7 +142,13 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
         collection: query.get('collection') || undefined,
       };
     case '/videos':
-      return { page: 'videos', sort: oneOf(SORTS, query.get('sort')), mine: query.get('mine') === 'true' || undefined, tag: query.get('tag')?.trim() || undefined };
+      return {
+        page: 'videos',
+        sort: oneOf(SORTS, query.get('sort')),
+        mine: query.get('mine') === 'true' || undefined,
+        tag: query.get('tag')?.trim() || undefined,
+        year: query.get('year')?.match(/^[12]\d{3}$/)?.[0],
+      };
     case '/studio':
       return {
         page: 'studio',
@@ -209,7 +217,7 @@ function parseNamed(path: string, query: URLSearchParams, fragment: URLSearchPar
     case '/v':
       return { page: 'watch', id: name, start_s, q, collection: query.get('c') || launch.collection, comment: query.get('comment') || undefined };
     case '/c':
-      return { page: 'collection', id: name, q, share: query.has('share') || undefined, tab: oneOf(DESK_TABS, query.get('tab')) };
+      return { page: 'collection', id: name, q, share: query.has('share') || undefined, confirmation: query.has('confirmation') || undefined, tab: oneOf(DESK_TABS, query.get('tab')) };
     case '/cs':
       return { page: 'guest-collection', token: name, video: query.get('v') || undefined };
     case '/streams':
@@ -252,8 +260,8 @@ export function parseStart(text: string | null): number | undefined {
   return h * 3600 + m * 60 + s;
 }
 
-export function videosPath({ sort, mine, tag }: VideoFilters = {}): string {
-  return withQuery('/videos', { sort, mine: mine ? 'true' : undefined, tag });
+export function videosPath({ sort, mine, tag, year }: VideoFilters = {}): string {
+  return withQuery('/videos', { sort, mine: mine ? 'true' : undefined, tag, year });
 }
 
 export function studioPath(filters: StudioFilters = {}): string {

@@ -28,6 +28,7 @@
   const list = $derived(q && !isTooLong(q) && session.settled ? navigation.keep(`${searchPath(q, filters)} ${isSignedIn}`, createList) : null);
   // Without all pages, nobody knows the numbers.
   const isComplete = $derived(list !== null && !list.loading && !list.error && list.nextCursor === null);
+  const firstPartial = $derived(list?.items.find((found) => found.is_partial));
 
   $effect(() => {
     const opened = list;
@@ -44,7 +45,7 @@
 
   function describe(items: FoundVideo[]): string {
     const count = items.reduce((sum, found) => sum + found.matches, 0);
-    if (count === 0) return m.search_no_moments();
+    if (count === 0) return m.search_in_details();
     return isComplete && items.every((found) => found.matches < MATCHES_MAX) ? m.search_moments({ count }) : m.search_many_moments();
   }
 </script>
@@ -52,7 +53,7 @@
 <svelte:head><title>{pageTitle(q || m.shell_search())}</title></svelte:head>
 
 {#if !q}
-  <EmptyState title={m.search_start()} icon={Search}><p>{m.search_start_hint()}</p></EmptyState>
+  <EmptyState title={m.search_start()} icon={Search}><p>{m.search_start_hint()} {m.search_dates_hint()}</p></EmptyState>
 {:else if isTooLong(q)}
   <TooLong />
 {:else}
@@ -61,21 +62,26 @@
     <!-- One line is reserved while it loads. -->
     <p class="muted">{list && list.items.length > 0 ? describe(list.items) : '\u00a0'}</p>
   {/if}
-  {#if !list?.empty || isFiltered}<SearchFilterBar {q} {filters} />{/if}
+  <SearchFilterBar {q} {filters} />
   {#if list?.empty}
     <EmptyState title={m.search_nothing({ q })} icon={SearchX}>
       {#if isFiltered}
         <p>{m.search_nothing_filtered()}</p>
         <a class="button" href={searchPath(q)}>{m.search_remove_filters()}</a>
       {:else}
-        <p>{m.search_nothing_hint()}</p>
+        <p>{m.search_nothing_hint()} {m.search_dates_hint()}</p>
         <a class="button" href="/videos">{m.search_all_videos()}</a>
       {/if}
     </EmptyState>
   {:else}
-    <ol aria-busy={!list || list.loading}>
+    <ol aria-busy={!list || list.loading} data-list={searchPath(q, filters)}>
       <!-- The back button can restore another search that found other sentences of the same video. -->
-      {#if list}{#each list.items as found (`${found.video.id} ${q}`)}<Result {found} {q} {collection} cardList={list} />{/each}{/if}
+      {#if list}
+        {#each list.items as found (`${found.video.id} ${q}`)}
+          {#if found === firstPartial}<li class="partial muted">{m.search_partial()}</li>{/if}
+          <Result {found} {q} {collection} cardList={list} />
+        {/each}
+      {/if}
       {#if !list || list.loading}
         {#each { length: 4 }, i (i)}
           <li class="waiting" aria-hidden="true"><div class="skeleton thumb"></div><div><div class="skeleton"></div><div class="skeleton"></div></div></li>
@@ -91,9 +97,14 @@
     overflow-wrap: anywhere;
   }
 
+  .partial {
+    grid-column: 1 / -1;
+    padding: var(--space-6) 0 var(--space-3);
+  }
+
   .waiting {
     display: grid;
-    grid-template-columns: 10.5rem minmax(0, 1fr);
+    grid-template-columns: min(10.5rem, 36%) minmax(0, 1fr);
     gap: 0.875rem;
     padding: var(--space-4) 0;
     border-top: 1px solid var(--line);

@@ -16,12 +16,14 @@ const AGES_DAYS = { week: 7, month: 31, year: 366 };
 export interface Search {
   q: string;
   filters: SearchFilters;
+  /** The number of videos in a page. */
+  limit?: number;
 }
 
-export async function loadResults({ q, filters }: Search, cursor: string | undefined, signal: AbortSignal): Promise<Page<FoundVideo>> {
+export async function loadResults({ q, filters, limit: wanted = PAGE_VIDEOS }: Search, cursor: string | undefined, signal: AbortSignal): Promise<Page<FoundVideo>> {
   const isFiltered = Boolean(filters.place || filters.length);
   const inTitles = filters.place === 'titles';
-  const limit = isFiltered ? FILTERED_PAGE_VIDEOS : PAGE_VIDEOS;
+  const limit = isFiltered ? FILTERED_PAGE_VIDEOS : wanted;
   const query = { q, limit, collection: filters.collection, sentences: inTitles ? 0 : undefined, ...period(filters) };
   const items: FoundVideo[] = [];
   let next: string | null = cursor ?? null;

@@ -29,6 +29,7 @@
   let following: NextVideos | null = $state.raw(null);
   const videos = $derived.by(() => following?.videos);
   const from = $derived.by(() => following?.from ?? null);
+  const list = $derived.by(() => following?.list);
   let autoplay = $derived(!launch.isOfVideo && readAutoplay(from !== null));
 
   const { id, created_at } = $derived(video);
@@ -37,10 +38,13 @@
   const assignment = untrack(() => (wasWaiting ? (video.hand_in?.link ?? undefined) : undefined));
   const source = $derived(collection ?? video.loan?.collection ?? video.collection);
 
+  // The history keeps it, so it survives a reload, but is no part of a link that somebody passes on.
+  const openedFrom = (history.state as { list?: string } | null)?.list;
+
   $effect(() => {
     if (!session.settled) return;
     const abort = new AbortController();
-    nextVideos({ id, created_at, assignment }, source, abort.signal).then(
+    nextVideos({ id, created_at, assignment, list: openedFrom }, source, abort.signal).then(
       (found) => (following = found),
       // The page is complete without it.
       () => undefined,
@@ -52,11 +56,11 @@
     const next = playsNext(videos ?? []);
     // Do not leave the page while somebody is typing, such as a correction of the captions.
     const isBusy = focusedField()?.value || document.querySelector('dialog[open]');
-    if (player.ended && autoplay && next && !isBusy && !wasWaiting) navigation.go(pathOf(next));
+    if (player.ended && autoplay && next && !isBusy && !wasWaiting) navigation.go(pathOf(next), list?.path);
   });
 
   function pathOf(next: Video): string {
-    return watchPath(next.id, undefined, undefined, from?.id);
+    return watchPath(next.id, undefined, undefined, list ? collection : from?.id);
   }
 
   function choose(): void {
@@ -71,6 +75,11 @@
         <a href={from.is_saved ? savedPath() : collectionPath(from.id)}>{m.collections_from({ title: from.is_saved ? m.collections_saved() : from.title })}</a>
         {#if videos.length === 0}<br />{m.collections_last()}{/if}
       </span>
+    {:else if list}
+      <span>
+        <a href={list.path}>{list.title}</a>
+        {#if videos.length === 0}<br />{m.collections_last()}{/if}
+      </span>
     {:else}
       <span>{videos.length > 0 ? m.watch_new_videos() : m.watch_no_next()}</span>
     {/if}
@@ -78,7 +87,7 @@
       <label class="check-row">{m.watch_autoplay()}<input class="switch" type="checkbox" role="switch" bind:checked={autoplay} onchange={choose} /></label>
     {/if}
   </div>
-  <ul class="tab-list">
+  <ul class="tab-list" data-list={list?.path}>
     {#each videos as next (next.id)}
       {@const person = originOf(next) || (session.open ? null : authorOf(next))}
       <li data-video={next.id}>

@@ -1,4 +1,4 @@
-/** The videos that follow one: those after it in its collection, or else older ones and then the newest. */
+/** The videos that follow one: those after it in the list that led to it or in its collection, or else older ones and then the newest. */
 
 import { listVideos, type VideoQuery } from '../../../api/client';
 import { getCollection, listCollectionVideos, type Collection } from '../../../api/library/collections';
@@ -14,16 +14,23 @@ export interface CurrentVideo {
   created_at: string;
   /** The link of a hand-in that waits for its release. */
   assignment?: string;
+  /** The address of the list from which it was opened. */
+  list?: string;
 }
 
 export interface NextVideos {
   /** Null if the videos are from no collection. */
   from: Collection | null;
+  /** The page that lists the videos, if it is not that of a collection. */
+  list?: { path: string; title: string };
   videos: Video[];
 }
 
 /** Hand-ins that the class cannot watch yet follow only each other, within their assignment. */
 export async function nextVideos(current: CurrentVideo, collection: string | null, signal: AbortSignal): Promise<NextVideos> {
+  // The video has successors without the list, too.
+  const listed = await nextAsListed(current, signal).catch(() => null);
+  if (listed) return listed;
   const following = collection ? await nextInCollection(current, collection, signal) : null;
   return following ?? { from: null, videos: await nextByAge(current, signal) };
 }
@@ -31,6 +38,15 @@ export async function nextVideos(current: CurrentVideo, collection: string | nul
 /** The first video that may play by itself. The screen may be a projector, so it is never one that the audience cannot watch. */
 export function playsNext(videos: Video[]): Video | undefined {
   return videos.find((video) => !isWithheldHere(video));
+}
+
+async function nextAsListed({ id, assignment, list: path }: CurrentVideo, signal: AbortSignal): Promise<NextVideos | null> {
+  if (!path || assignment) return null;
+  const { nextInList } = await import('./next-in-list');
+  const rest = await nextInList(id, path, signal);
+  if (!rest) return null;
+  const videos = rest.videos.filter((video) => isPlayable(video) && !isWaitingHandIn(video));
+  return { from: null, list: { path, title: rest.title }, videos: videos.slice(0, SHOWN_MAX) };
 }
 
 /** Returns null if the person cannot open the collection, as after a link that somebody has passed on. */

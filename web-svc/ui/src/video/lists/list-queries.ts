@@ -1,0 +1,15 @@
+/** The requests behind the pages Videos and My videos. Up next repeats them. */
+
+import type { VideoQuery } from '../../api/client';
+import { session } from '../../api/session.svelte';
+import type { StudioFilters, VideoFilters } from '../../lib/routing/route';
+
+export function videosQuery({ sort, mine, tag, year }: VideoFilters): VideoQuery {
+  const newYear = (later: number) => year && new Date(Number(year) + later, 0).toISOString();
+  return { all: session.user !== null, sort, mine, tag, recorded_from: newYear(0), recorded_before: newYear(1) };
+}
+
+export function studioQuery({ q, tag, state, visibility, captions, sort }: StudioFilters): VideoQuery {
+  // Without accounts, videos have no owner.
+  return { q, tag, state, visibility, captions, sort, all: true, mine: session.hasAccount, inherited: true };
+}
