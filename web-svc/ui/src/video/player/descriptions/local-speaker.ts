@@ -1,7 +1,8 @@
 /** Speaks with a voice of this device. Other voices would send the text to the browser's maker. */
 
-import { inLanguage } from '../../../api/captions/caption-names';
+import { regionalLocale } from '../../../lib/format';
 import type { Speaker } from './narrator';
+import { chooseVoice, type VoiceChoice } from './voice-choice';
 
 /** Some voices never report their end, so the speaker also asks. */
 const CHECK_MS = 1_000;
@@ -28,12 +29,8 @@ export class LocalSpeaker implements Speaker {
     synthesizer?.getVoices();
   }
 
-  get voice(): SpeechSynthesisVoice | undefined {
-    const local = this.#synthesizer?.getVoices().filter((voice) => voice.localService) ?? [];
-    // Android writes `en_GB`.
-    const tagged = local.map((voice) => ({ voice, language: voice.lang.replaceAll('_', '-') }));
-    const defaults = tagged.filter(({ voice }) => voice.default);
-    return (inLanguage(defaults, this.#language) ?? inLanguage(tagged, this.#language))?.voice;
+  get voice(): VoiceChoice | undefined {
+    return chooseVoice(this.#synthesizer?.getVoices() ?? [], this.#language, regionalLocale());
   }
 
   speak(text: string): Promise<boolean> {
@@ -43,7 +40,7 @@ export class LocalSpeaker implements Speaker {
     if (!synthesizer || !voice || muted || volume === 0) return Promise.resolve(false);
     // The rate is 0 while the player waits for data.
     const rate = playbackRate || 1;
-    const utterance = Object.assign(new SpeechSynthesisUtterance(text), { voice, lang: voice.lang, volume, rate });
+    const utterance = Object.assign(new SpeechSynthesisUtterance(text), { ...voice, volume, rate });
 
     return new Promise((resolve) => {
       let hasBegun = false;
