@@ -51,6 +51,8 @@ test('the broadcast of a new stream starts by itself for a guest who waits', asy
   });
 
   await test.step('a guest needs the link, and waits', async () => {
+    // At this remembered speed, the guest would fall behind.
+    await guest.page.addInitScript(() => localStorage.setItem('tritontube-speed', '0.5'));
     await guest.visit(`/live/${stream.id}`);
     await expect(guest.page.getByText('This stream is not available')).toBeVisible();
     const [link] = (await owner.send('GET', `/streams/${stream.id}/links`)).items;
@@ -64,6 +66,7 @@ test('the broadcast of a new stream starts by itself for a guest who waits', asy
     await owner.visit(`/live/${stream.id}`);
     await untilLoaded(guest.page);
     await expectProgress(guest.page);
+    await expect(videoOf(guest.page)).toHaveJSProperty('defaultPlaybackRate', 1);
     await expect(liveButton(guest.page)).toHaveAttribute('aria-pressed', 'true');
     await untilLoaded(page);
     await expectPlayer(page, 'a silent preview', (now) => now.muted);

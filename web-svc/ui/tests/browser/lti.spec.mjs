@@ -6,7 +6,8 @@ import { test as base, expect } from './support/fixtures.mjs';
 import { prepared } from './support/installation.mjs';
 import { LearningPlatform } from './support/learning-platform.mjs';
 import { pauseAfter, playFrom, untilLoaded } from './support/playback.mjs';
-import { ADMIN } from './support/session.mjs';
+import { ADMIN, WIDTHS } from './support/session.mjs';
+import { expectFilledWhenTurned } from './support/touch-screen.mjs';
 
 const INSTRUCTOR = { name: 'Ms Rossi', role: 'Instructor', course: 'Biology' };
 const LEARNER = { name: 'Ada', role: 'Learner', course: 'Biology' };
@@ -42,6 +43,10 @@ test('a video of an instructor reaches the learners of a course, and nobody else
   await test.step('an instructor joins their account', () => joinAccounts(campus));
   const custom = await test.step('the instructor picks the video, in a frame that drops ordinary cookies', () => pickVideo(campus));
   const frame = await test.step('a learner is told that it counts, and has captions and comments', () => watch(campus, custom));
+  await test.step('the video fills a turned phone', async () => {
+    await expectFilledWhenTurned(campus.session, 'course', frame);
+    await campus.page.setViewportSize(WIDTHS.desktop);
+  });
   await test.step('the progress is reported, and after a reload the learner continues with the part that has not counted', () =>
     continueWatching(campus, frame));
   await test.step('the back button returns to the earlier launch', () => returnToLaunch(campus));

@@ -15,6 +15,7 @@ import {
   untilLoaded,
 } from './support/playback.mjs';
 import { WIDTHS } from './support/session.mjs';
+import { openTouchScreen } from './support/touch-screen.mjs';
 import { test } from './support/viewer.mjs';
 
 /** At this speed, the clip cannot end while a slow test is still at work. */
@@ -156,20 +157,4 @@ async function beginUpload(session, title) {
   const created = await session.context.request.post(`${session.base}/api/v1/uploads`, { headers });
   await expect(created).toBeOK();
   return created.headers().location.split('/').pop();
-}
-
-/** Playwright's own touch screen cannot swipe. */
-async function openTouchScreen({ context, page }) {
-  const devtools = await context.newCDPSession(page);
-  await devtools.send('Emulation.setTouchEmulationEnabled', { enabled: true });
-  const touch = (type, ...touchPoints) => devtools.send('Input.dispatchTouchEvent', { type, touchPoints });
-  return {
-    // If the end came late, this would be a long press.
-    tap: (point) => Promise.all([touch('touchStart', point), touch('touchEnd')]),
-    async swipeUp({ x, y }) {
-      await touch('touchStart', { x, y });
-      for (const up_px of [20, 40, 60]) await touch('touchMove', { x, y: y - up_px });
-      await touch('touchEnd');
-    },
-  };
 }

@@ -11,6 +11,7 @@
   import Ended from '../../site/lti/Ended.svelte';
   import { openJoinWindow } from '../../site/lti/join/join-window';
   import CourseBar from './CourseBar.svelte';
+  import { frameHeight_px } from './frame-height';
   import { course } from './open-course.svelte';
   import Unconfirmed from './Unconfirmed.svelte';
 
@@ -21,18 +22,12 @@
   }
   let { page, main = $bindable(), children }: Props = $props();
 
-  /** The bar above the player, and the title and the buttons below it. */
-  const AROUND_PLAYER_PX = 280;
-  const HEIGHT_MIN_PX = 600;
-  const HEIGHT_MAX_PX = 860;
-
   const { info } = $derived(course);
   /** A confirmation loads the page again. */
   let confirmations = $state(0);
   let width_px = $state(0);
 
-  // The pages adapt to the height of the frame, so asking for the height of their content would never settle.
-  const height = $derived(Math.round(Math.min(Math.max((width_px * 9) / 16 + AROUND_PLAYER_PX, HEIGHT_MIN_PX), HEIGHT_MAX_PX)));
+  const height = $derived(frameHeight_px(width_px, screen, page === 'watch'));
 
   $effect(() => {
     if (width_px > 0 && !info?.picker) parent.postMessage({ subject: 'lti.frameResize', height }, '*');

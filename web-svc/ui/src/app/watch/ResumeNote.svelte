@@ -29,6 +29,7 @@
   <!-- It stays while somebody is about to use it. -->
   <!-- svelte-ignore a11y_no_static_element_interactions -->
   <div
+    class="over-picture"
     data-theme="dark"
     onpointerenter={() => (isNeeded = true)}
     onpointerleave={() => (isNeeded = false)}

@@ -210,7 +210,7 @@
           {#if loaded}<loaded.default {video} onRetry={() => watched.retry()} />{/if}
         {/await}
       {/if}
-      <a class="icon-button leave" href="/" aria-label={m.watch_leave()} onclick={leave}><Icon icon={ChevronDown} /></a>
+      <a class="icon-button leave over-picture" href="/" aria-label={m.watch_leave()} onclick={leave}><Icon icon={ChevronDown} /></a>
     </div>
     <div class="below">
       {@render note?.(player)}
@@ -308,7 +308,17 @@
   }
 
   .leave {
+    position: absolute;
+    top: var(--space-1);
+    left: var(--space-1);
     display: none;
+    background: rgb(0 0 0 / 35%);
+    color: var(--media-text);
+    transition: opacity var(--normal);
+  }
+
+  .player:has(:global(media-controller[userinactive]:not([mediapaused]))) .leave:not(:focus-visible) {
+    opacity: 0;
   }
 
   @keyframes shrink {
@@ -388,17 +398,7 @@
     }
 
     .leave {
-      position: absolute;
-      top: var(--space-1);
-      left: var(--space-1);
       display: inline-flex;
-      background: rgb(0 0 0 / 35%);
-      color: var(--media-text);
-      transition: opacity var(--normal);
-    }
-
-    .player:has(:global(media-controller[userinactive]:not([mediapaused]))) .leave:not(:focus-visible) {
-      opacity: 0;
     }
   }
 

@@ -3,6 +3,7 @@
   import { explain } from '../../api/problem';
   import { thumbnailUrl, type Playback, type Video } from '../../api/video';
   import Notice from '../../components/feedback/Notice.svelte';
+  import './device/turned-phone.css';
   import type { PreparedPlayer } from './engine';
   import { untilFirstFilesRequested } from './network/first-files';
   import { PlayerState } from './player-state.svelte';
@@ -62,7 +63,7 @@
   });
 </script>
 
-<div class="stage" class:embedded={embeddedFrom} data-theme="dark" bind:this={stage}>
+<div class={['stage', embeddedFrom ? 'embedded' : 'fills-window']} data-theme="dark" bind:this={stage}>
   {#if picture}
     <!-- Its colours continue beside a video that does not fill the player. -->
     {#if Math.abs(ratio - WIDE) > 0.05}<img class="surround" src={picture} alt="" />{/if}
@@ -100,6 +101,8 @@
 
   /* Full screen shows the whole page, so that it continues with the next video. `.room` is the placeholder until that has loaded. */
   :global(:root:fullscreen) {
+    --notch-widths: env(safe-area-inset-left) env(safe-area-inset-right);
+
     overflow: hidden;
   }
 

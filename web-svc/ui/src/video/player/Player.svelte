@@ -16,8 +16,12 @@
   import { isForFocusedControl, perform } from './controls/actions';
   import Controls from './controls/Controls.svelte';
   import { doubleTap } from './controls/double-tap';
-  import { actionFor, type PlayerAction } from './controls/shortcuts';
+  import { actionFor, JUMP_S, type PlayerAction } from './controls/shortcuts';
   import { audioToChoose, DescriptionChoice, hasDescribedAudio, isDescribed, unlockSpeech } from './descriptions/description-choice.svelte';
+  import LockScreen from './device/LockScreen.svelte';
+  import { hideControlsOnTap } from './device/paused-taps';
+  import { rememberedSpeed, setSpeed } from './device/speed';
+  import { revealWhenTurned } from './device/turned-phone';
   import { editionOf } from './edition';
   import type { PreparedPlayer } from './engine';
   import { Loader } from './loader.svelte';
@@ -49,7 +53,6 @@
   const SENTENCE_MS = 4_000;
   /** The time to wait is an estimate, and screen readers announce each change. */
   const WAIT_STEP_S = 10;
-  const JUMP_S = 10;
   /** Drawing the controls would delay the first picture, so they wait for it, but at most this long. */
   const CONTROLS_WAIT_MS = 700;
   /**
@@ -89,6 +92,8 @@
   const dueAudio = $derived(player.hasData ? audioToChoose(loader.audioTracks, descriptionChoice.isOn) : null);
   const isLive: boolean = $derived(Boolean(video.live) && !loader.edge.hasEnded);
   const total_s = $derived(video.duration_ms == null || video.live ? player.duration_s : video.duration_ms / 1000);
+  // If the video plays at once, the large picture would only delay it.
+  const poster = $derived(autoplay ? thumbnailUrl(playback) : playback.poster);
   const chapter = $derived(chapterAt(video.chapters, player.time_s));
   const waitingFor = $derived.by(() => {
     if (loader.isQueued) return m.player_queued();
@@ -103,6 +108,7 @@
     return () => clearTimeout(timer);
   });
 
+  $effect(() => (media && !wasLive ? setSpeed(media, rememberedSpeed()) : undefined));
   $effect(() => (media ? loader.attach(media) : undefined));
   $effect(() => {
     const edition = editionOf(video, wasLive);
@@ -121,6 +127,8 @@
     if (controller) controller.fullscreenElement = document.documentElement;
   });
   $effect(() => doubleTap((direction) => act({ do: 'seek-by', seconds: direction * JUMP_S }))(stage));
+  $effect(() => (controller && media && player.hasPicture ? hideControlsOnTap(controller, media) : undefined));
+  $effect(() => (embeddedFrom ? undefined : revealWhenTurned(stage)));
 
   $effect(() => {
     const index = dueAudio;
@@ -242,8 +250,7 @@
     {/if}
   </video>
   {#if playback.poster && !player.hasPicture}
-    <!-- If the video plays at once, the large picture would only delay it. -->
-    <img slot="poster" src={autoplay ? thumbnailUrl(playback) : playback.poster} alt="" />
+    <img slot="poster" src={poster} alt="" />
   {/if}
   {#if embeddedFrom}
     <div class="title" slot="top-chrome">
@@ -296,6 +303,7 @@
   {#if flash}<div class="flash" role="status">{flash}</div>{/if}
   {#if loader.failure}<PlayerError failure={loader.failure} onRetry={() => loader.retry()} />{/if}
 </media-controller>
+{#if 'mediaSession' in navigator}<LockScreen {video} {poster} {player} {total_s} {isLive} onAction={act} />{/if}
 {#if ShortcutHelp}<ShortcutHelp bind:open={helpOpen} />{/if}
 
 <style>
@@ -333,13 +341,21 @@
     --bar-transition: var(--normal) 700ms;
   }
 
-  media-controller:global(:is(:not([userinactive]), [mediapaused], [mediaisairplaying], :has(> .controls[noautohide]))) {
+  media-controller:global(:is(:not([userinactive]), [mediapaused], [mediaisairplaying], :has(> .controls[noautohide])):not([data-bare])) {
     --bar-height: calc(44px + 2.5rem);
     --bar-transition: var(--fast);
   }
 
-  media-controller:global(:is(:not([userinactive]), [mediapaused])):has(> .title) {
+  media-controller:global(:is(:not([userinactive]), [mediapaused]):not([data-bare])):has(> .title) {
     --title-height: 2.75rem;
+  }
+
+  /* Screen readers and the keyboard still reach hidden controls. Pages mark their own buttons on the picture with `.over-picture`. */
+  :global([data-bare] > :is(.controls, .title, .unmute)),
+  :global([data-bare] > :is(.controls, .title) *),
+  :global(.stage:has([data-bare]) ~ .over-picture) {
+    opacity: 0;
+    pointer-events: none !important;
   }
 
   /* The browser draws captions only where CaptionLayer.svelte cannot. Its own size would be unreadable on a phone. */

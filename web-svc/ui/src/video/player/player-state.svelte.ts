@@ -28,6 +28,11 @@ export class PlayerState {
   /** The part of the video that somebody has chosen last. */
   #chosen: { start_s: number; end_s: number } = $state.raw({ start_s: 0, end_s: 0 });
 
+  /** For the viewer, a video that waits for a description is playing. */
+  get isPlaying(): boolean {
+    return !this.paused || this.isHeld;
+  }
+
   /** The time for links: the beginning of a chosen part while that plays, or else the current position. */
   get linkTime_s(): number {
     const { start_s, end_s } = this.#chosen;
@@ -64,7 +69,8 @@ export class PlayerState {
     this.paused = media.paused;
     this.ended = media.ended;
     this.muted = media.muted || media.volume === 0;
-    this.rate = media.playbackRate;
+    // The rate is 0 while the player waits for data.
+    this.rate = media.playbackRate || this.rate;
     this.hasData ||= media.readyState >= media.HAVE_CURRENT_DATA;
     this.hasReserve ||= media.ended || (media.buffered.length > 0 && media.buffered.end(0) - media.buffered.start(0) > RESERVE_S);
     this.hasPicture ||= isPlaying || (media.readyState >= media.HAVE_CURRENT_DATA && media.currentTime > 0);

@@ -52,6 +52,8 @@ export class QualityManager implements shaka.extern.AbrManager {
 
   setMediaElement(media: HTMLMediaElement | null): void {
     this.#media = media;
+    // Shaka reports only later changes, and a video can begin at a remembered speed.
+    this.#speed = media?.defaultPlaybackRate ?? 1;
   }
 
   playbackRateChanged(speed: number): void {

@@ -58,6 +58,20 @@
     content: '';
   }
 
+  button[data-badge]::after {
+    position: absolute;
+    top: 1px;
+    right: -2px;
+    padding: 0 3px;
+    border-radius: 4px;
+    background: var(--media-accent);
+    color: #000;
+    content: attr(data-badge);
+    font-size: 0.6875rem;
+    font-weight: 650;
+    line-height: 1.2;
+  }
+
   .tooltip {
     position: absolute;
     bottom: calc(100% + 0.375rem);

@@ -46,7 +46,7 @@
   let isFullScreen = $state(Boolean(document.fullscreenElement));
   let isPip = $state(false);
   let hasAirPlay = $state(false);
-  const isPaused = $derived(player.paused && !player.isHeld);
+  const isPaused = $derived(!player.isPlaying);
 
   $effect(() => (player.media ? followAirPlay(player.media, (isAvailable) => (hasAirPlay = isAvailable)) : undefined));
 
@@ -122,7 +122,7 @@
     <SettingsMenu {adjustable} bind:open={menuOpen} onHelp={() => onAction({ do: 'help' })} />
     {#if inTheatre !== null}
       <BarButton
-        class="wide"
+        class="wide theatre"
         label={inTheatre ? m.player_theatre_off() : m.player_theatre()}
         shortcut="t"
         icon={RectangleHorizontal}
@@ -164,10 +164,10 @@
     pointer-events: auto;
   }
 
-  /* In full screen, the video extends under the notch of a phone. The border keeps the buttons clear of it, in addition to the padding. */
-  :global(:root:fullscreen) .controls {
+  /* A video that fills the screen extends under the notch of a phone. The border keeps the buttons clear of it, in addition to the padding. */
+  .controls {
     border: 0 solid transparent;
-    border-inline-width: env(safe-area-inset-left) env(safe-area-inset-right);
+    border-inline-width: var(--notch-widths, 0);
   }
 
   media-time-range {
@@ -285,6 +285,7 @@
 
   .time span {
     opacity: 0.8;
+    white-space: nowrap;
   }
 
   .now-chapter {
@@ -336,9 +337,21 @@
   }
 
   @media (max-width: 29.99rem) {
-    media-volume-range,
-    .buttons:has(:global(.describe)) .time span {
+    media-volume-range {
       display: none;
+    }
+
+    /* Between many buttons, the length moves below the position. */
+    .time {
+      flex: 100 1 0;
+      padding: 0 0.25rem;
+      line-height: 1.15;
+      white-space: normal;
+    }
+
+    .buttons > :global(button) {
+      flex-shrink: 1;
+      min-width: 1.75rem;
     }
   }
 

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { Settings } from 'lucide';
+  import { formatNumber } from '../../../lib/format';
   import { loadOrExplain } from '../../../lib/load-code';
   import { m } from '../../../paraglide/messages';
   import BarButton from './BarButton.svelte';
@@ -12,6 +13,7 @@
   }
   let { adjustable, open = $bindable(), onHelp }: Props = $props();
 
+  const { player, edge } = $derived(adjustable);
   let button: HTMLButtonElement | undefined = $state();
   // The menu's library would delay the first picture.
   let SettingsList: (typeof import('./SettingsList.svelte'))['default'] | null = $state.raw(null);
@@ -29,6 +31,7 @@
   bind:element={button}
   label={m.player_settings()}
   icon={Settings}
+  data-badge={player.rate === 1 || edge ? undefined : `${formatNumber(player.rate)}×`}
   aria-haspopup="menu"
   aria-expanded={open}
   onpointerenter={load}

@@ -19,6 +19,9 @@ export function perform(action: PlayerAction, media: HTMLVideoElement, controlle
       seekTo(media, start + (end - start) * action.share);
       return formatDuration(media.currentTime * 1000);
     }
+    case 'seek-to-time':
+      seekTo(media, action.time_s);
+      return null;
     case 'go-to-chapter': {
       const start_s = neighbourStart_s(chapters, media.currentTime, action.step);
       if (start_s === null) return null;

@@ -19,7 +19,7 @@ export function doubleTap(onJump: (direction: 1 | -1) => void) {
   };
 }
 
-function isOnPicture(event: PointerEvent): boolean {
+export function isOnPicture(event: Event): boolean {
   const target = event.composedPath()[0];
   return target instanceof Element && ['video', 'media-controller'].includes(target.localName);
 }

@@ -6,6 +6,7 @@ import type { Caption } from '../../../api/video';
 import { formatNumber } from '../../../lib/format';
 import { m } from '../../../paraglide/messages';
 import type { CaptionChoice } from '../captions/captions.svelte';
+import { RATES, rememberSpeed, setSpeed } from '../device/speed';
 import type { LiveEdge } from '../live/live-edge.svelte';
 import type { PlayerState } from '../player-state.svelte';
 import { audioTrackName, type AudioTrack } from './audio-tracks';
@@ -38,7 +39,6 @@ export interface Adjustable {
 
 const AUTO = 'auto';
 const OFF = 'off';
-const RATES = [0.5, 0.75, 1, 1.25, 1.5, 1.75, 2];
 
 export function settingsOf(parts: Adjustable): Setting[] {
   return [
@@ -59,8 +59,9 @@ function speed({ player, edge }: Adjustable): Setting {
     shown: formatRate(rate),
     choices: RATES.map((rate) => ({ value: String(rate), label: formatRate(rate) })),
     onChoose: (value) => {
-      // Browsers return to the default speed when a video is loaded again.
-      if (player.media) player.media.defaultPlaybackRate = player.media.playbackRate = Number(value);
+      if (player.media) setSpeed(player.media, Number(value));
+      // In a live video, people choose a speed only to catch up.
+      if (!edge) rememberSpeed(Number(value));
     },
   };
 }

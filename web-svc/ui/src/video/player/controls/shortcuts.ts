@@ -1,9 +1,13 @@
 /** Keyboard control of the player: which key does what. Pure. */
 
+/** The jump of a double tap, of earphones, and of the keys J and L. */
+export const JUMP_S = 10;
+
 export type PlayerAction =
   | { do: 'toggle-play' }
   | { do: 'seek-by'; seconds: number }
   | { do: 'seek-to'; share: number }
+  | { do: 'seek-to-time'; time_s: number }
   | { do: 'go-to-chapter'; step: 1 | -1 }
   | { do: 'volume-by'; share: number }
   | { do: 'toggle-mute' }
@@ -33,9 +37,9 @@ export function actionFor(press: KeyPress): PlayerAction | null {
     case 'k':
       return { do: 'toggle-play' };
     case 'j':
-      return { do: 'seek-by', seconds: -10 };
+      return { do: 'seek-by', seconds: -JUMP_S };
     case 'l':
-      return { do: 'seek-by', seconds: 10 };
+      return { do: 'seek-by', seconds: JUMP_S };
     case 'arrowleft':
       return { do: 'seek-by', seconds: -5 };
     case 'arrowright':

@@ -1,0 +1,22 @@
+/** The speed at which this browser plays videos. Live videos and editors begin at the normal speed. */
+
+import { readChoice, saveChoice } from '../../../lib/storage';
+
+export const RATES = [0.5, 0.75, 1, 1.25, 1.5, 1.75, 2];
+
+const KEY = 'tritontube-speed';
+
+export function rememberedSpeed(): number {
+  const rate = Number(readChoice(KEY));
+  return RATES.includes(rate) ? rate : 1;
+}
+
+export function rememberSpeed(rate: number): void {
+  saveChoice(KEY, rate === 1 ? null : String(rate));
+}
+
+export function setSpeed(media: HTMLMediaElement, rate: number): void {
+  // Browsers return to the default speed when a video is loaded again.
+  media.defaultPlaybackRate = rate;
+  media.playbackRate = rate;
+}
