@@ -7,6 +7,7 @@ import { preventAutoplay } from './support/autoplay.mjs';
 import { button, holdUndo } from './support/everyday-steps.mjs';
 import { expect, test } from './support/fixtures.mjs';
 import { ENCODING_MS } from './support/installation.mjs';
+import { activate, press } from './support/keyboard-steps.mjs';
 import { expectPlayer, untilLoaded } from './support/playback.mjs';
 
 const FONT = '/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf';
@@ -72,6 +73,8 @@ test('the slides of a lecture are read, found and shown', async ({ installation,
   await test.step('an audio description is written, drafted, and merged with that of somebody else', () => describe(session, id));
   await test.step('it is downloaded, deleted, brought back, and uploaded in another language', () => moveDescription(session, id));
 
+  await test.step('the titles of the slides become chapters', () => proposeChapters(session, id));
+
   await test.step('the owner hides the slides, and shows them again', async () => {
     for (const isShown of [false, true]) {
       await session.visit(`/v/${id}/edit`);
@@ -119,12 +122,12 @@ async function describe(session, id) {
   await expect(texts.nth(1)).toHaveValue('Condensation. They gather in clouds.');
   await dialog.getByRole('button', { name: 'Remove the text at' }).last().click();
 
-  await dialog.getByLabel('Time').first().fill('9:00');
+  await dialog.getByLabel('Start').first().fill('9:00');
   await button(dialog, 'Save').click();
   await expect(dialog.getByRole('alert')).toContainText('Type a time within the video');
   await session.picture('describe');
   await session.audit('the editor of an audio description');
-  await dialog.getByLabel('Time').first().fill('0:09');
+  await dialog.getByLabel('Start').first().fill('0:09');
   expect(await storedDescription(session, id), 'nothing is saved yet').toBeUndefined();
 
   await session.send('PUT', `/videos/${id}/descriptions/en`, vtt('00:01.000 --> 00:02.000\nA white slide.'));
@@ -156,6 +159,24 @@ async function moveDescription(session, id) {
   await button(page, 'Add').click();
   await expect(button(page, 'Edit the audio description: German')).toBeVisible();
   expect((await session.send('GET', `/videos/${id}`)).captions).toMatchObject([{ language: 'en' }]);
+}
+
+async function proposeChapters(session, id) {
+  const { page } = session;
+  const dialog = page.getByRole('dialog');
+  await session.send('PATCH', `/videos/${id}`, { description: 'About rain.\n0:00 Hello\n0:03 Bye' });
+  await button(page, 'Correct the text: English').click();
+  await activate(button(dialog, 'Propose chapters'));
+  await expect(dialog.getByLabel('Chapters from the slides')).toHaveValue(/^0:00 Evaporation\n0:0\d Condensation\n0:1\d Precipitation$/);
+  await press(page, 'Tab');
+  await press(page, 'Control+End');
+  await page.keyboard.type(' today');
+  await session.picture('chapters');
+  await session.audit('proposed chapters');
+  await button(dialog, 'Save').click();
+  await expect(page.getByRole('textbox', { name: /^Description/ })).toHaveValue(/^About rain.\n0:00 Evaporation.*today$/s);
+  const { chapters } = await session.send('GET', `/videos/${id}`);
+  expect(chapters.map(({ title }) => title)).toEqual(['Evaporation', 'Condensation', 'Precipitation today']);
 }
 
 async function storedDescription(session, id) {

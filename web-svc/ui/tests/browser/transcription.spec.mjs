@@ -115,7 +115,7 @@ test('a talk gets captions by itself, which people search, read and correct', as
   await test.step('two people correct different sentences, and both corrections stay', async () => {
     await session.visit(`/v/${id}/edit`);
     await button(page, 'Correct the text: English (automatic)').click();
-    await dialog.getByRole('textbox').last().fill('The giraffe drinks.');
+    await dialog.locator('textarea').last().fill('The giraffe drinks.');
     // The other person saves at the last moment, so only `If-Match` can protect their work.
     const theirs = (await getCaptions()).replace(/morning/i, 'evening');
     const interfere = async (route) => {
@@ -125,7 +125,7 @@ test('a talk gets captions by itself, which people search, read and correct', as
     await page.route('**/captions/en?*', interfere, { times: 1 });
     await button(dialog, 'Save').click();
     await expect(dialog.getByRole('alert')).toContainText('Somebody else changed these captions');
-    await expect(dialog.getByRole('textbox').first()).toHaveValue(/evening/);
+    await expect(dialog.locator('textarea').first()).toHaveValue(/evening/);
     await session.picture('transcription-conflict');
     await button(dialog, 'Save').click();
     await expect(button(page, 'Correct the text: English')).toBeVisible();

@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { captionName, inLanguage, languageName, languageOfFile, languages, preferred } from '../../src/api/captions/caption-names';
 import type { Caption } from '../../src/api/video';
-import { readTexts, replaceTexts } from '../../src/library/captions/caption-texts';
+import { readTexts } from '../../src/library/captions/caption-texts';
+import { changeLines, fileOf, newDraft } from '../../src/library/captions/editor/model/caption-draft';
 import { CaptionChoice } from '../../src/video/player/captions/captions.svelte';
 import { WatchedVideo } from '../../src/video/details/watched-video.svelte';
 
@@ -129,6 +130,10 @@ describe('corrected texts', () => {
   const TEXTS = ['Look at the\nyellow pollen.', 'Tom & Jerry', 'Bye'];
   const correct = (index: number, text: string, file = FILE): string => replaceTexts(file, TEXTS.with(index, text));
 
+  function replaceTexts(file: string, texts: string[]): string {
+    return fileOf(changeLines(newDraft({ file }), readTexts(file).map(({ key }, i) => [key, { text: texts[i] }])));
+  }
+
   it('are what people read', () => {
     expect(readTexts(FILE)).toMatchObject(TEXTS.map((text, i) => ({ text, start_ms: [1_000, 3_604_000, 6_000][i] })));
     expect(readTexts('WEBVTT\n\n00:01.000 --> 00:02.000\n\n00:02.000 --> 00:03.000\n<i></i>\n')).toEqual([]);
@@ -145,6 +150,11 @@ describe('corrected texts', () => {
     expect(correct(1, 'Tom & Jerry Mouse')).toBe(FILE.replace('Jerry', 'Jerry Mouse'));
     expect(correct(1, 'Oh, Tom & Jerry')).toBe(FILE.replace('Tom', 'Oh, Tom'));
     expect(correct(1, 'Spike')).toContain('<v Anna>Spike<i></i></v>');
+  });
+
+  it('leave each speaker their words if both have a correction', () => {
+    const file = 'WEBVTT\n\n00:01.000 --> 00:02.000\n<v A>Is it Jon?</v>\n<v B>Yes, <i>Jon</i>.</v>';
+    expect(replaceTexts(file, ['Is it Dr Wu?\nYes, Dr Wu.'])).toBe(file.replaceAll('Jon', 'Dr Wu'));
   });
 
   it('cannot break the file', () => {

@@ -1,9 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { CaptionVersion } from '../../src/api/client';
 import type { Caption } from '../../src/api/video';
-import { addText, fileOf, isUnsaved, mergeDraft, newDraft, type Draft } from '../../src/library/captions/caption-draft';
-import { readTexts, type TimedText } from '../../src/library/captions/caption-texts';
-import { DRAFT_CHARS_MAX, draftFromSlides, newDescription, spokenCaptions } from '../../src/library/captions/descriptions/slide-draft';
+import type { TimedText } from '../../src/library/captions/caption-texts';
+import { DRAFT_CHARS_MAX, draftFromSlides, spokenCaptions } from '../../src/library/captions/descriptions/slide-draft';
 
 function timed(start_s: number, end_s: number, text: string): TimedText {
   return { start_ms: start_s * 1000, end_ms: end_s * 1000, text };
@@ -73,59 +71,5 @@ describe('a draft from the slides', () => {
   it('compares with automatic captions rather than with a translation', () => {
     const captions = [{ language: 'en' }, { language: 'de', automatic: true }] as Caption[];
     expect(spokenCaptions(captions, 'en')?.language).toBe('de');
-  });
-});
-
-describe('descriptions in the editor', () => {
-  function version(...cues: [number, string][]): CaptionVersion {
-    const blocks = cues.map(([start_s, text]) => `00:0${start_s}.000 --> 00:0${start_s}.500\n${text}\n`);
-    return { file: cues.length > 0 ? ['WEBVTT\n', ...blocks].join('\n') : '' } as CaptionVersion;
-  }
-
-  const saved = (draft: Draft): string[] => listed(readTexts(fileOf(draft)));
-
-  it('make a new file, in which a text cannot become a cue or a tag', () => {
-    const draft = newDraft(version());
-    addText(draft, newDescription(3_723_000, 'a <b> &\n\n00:01.000 --> 00:02.000'));
-    expect(fileOf(draft)).toBe('WEBVTT\n\n01:02:03.000 --> 01:02:04.000\na &lt;b&gt; &amp;\n00:01.000 --&gt; 00:02.000\n');
-  });
-
-  it('are no change while they have no text', () => {
-    const draft = newDraft(version());
-    addText(draft, newDescription(0, ' '));
-    expect(isUnsaved(draft)).toBe(false);
-  });
-
-  it('are saved in the order of their times', () => {
-    const draft = newDraft(version([1, 'moved'], [2, 'removed'], [4, 'kept']));
-    draft.starts_ms['1000 1'] = 5_000;
-    draft.texts[1] = '';
-    draft.starts_ms[addText(draft, newDescription(9_000, 'added'))] = 3_000;
-    expect(saved(draft)).toEqual(['3 added', '4 kept', '5 moved']);
-  });
-
-  it('keep their length, settings and tags when they move', () => {
-    const draft = newDraft({ file: 'WEBVTT\n\nNOTE mine\n\nfirst\n00:01.000 --> 00:04.500 line:0\n<i>Rain</i>\n' } as CaptionVersion);
-    draft.starts_ms['1000 1'] = 60_000;
-    expect(fileOf(draft)).toBe('WEBVTT\n\nNOTE mine\n\nfirst\n00:01:00.000 --> 00:01:03.500 line:0\n<i>Rain</i>\n');
-  });
-
-  it('of two people who both begin are all kept, and equal ones only once', () => {
-    const draft = newDraft(version());
-    addText(draft, newDescription(1_000, 'same'));
-    addText(draft, newDescription(2_000, 'mine'));
-    expect(saved(mergeDraft(draft, version([1, 'same'], [2, 'theirs'])))).toEqual(['1 same', '2 theirs', '2 mine']);
-  });
-
-  it('get the time of one person and the text of the other', () => {
-    const draft = { ...newDraft(version([1, 'a'])), starts_ms: { '1000 1': 5_000 } };
-    expect(saved(mergeDraft(draft, version([1, 'theirs'])))).toEqual(['5 theirs']);
-  });
-
-  it('that one person moves and the other removes stay, with a note', () => {
-    const draft = { ...newDraft(version([1, 'a'], [2, 'b'])), starts_ms: { '1000 1': 5_000 } };
-    const merged = mergeDraft(draft, version([2, 'b']));
-    expect(saved(merged)).toEqual(['2 b', '5 a']);
-    expect(merged.theirs).toEqual({ '1000 1': '' });
   });
 });

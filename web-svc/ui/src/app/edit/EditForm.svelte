@@ -29,8 +29,10 @@
 
   const lastFormerFile = $derived(latest.files?.former[0]?.id);
   const generation = $derived(generationOf(latest));
+  /** The editor for captions can add chapters. */
+  const savedDescription = $derived(latest.description);
   $effect(() => {
-    if ([lastFormerFile, generation].some(Boolean)) untrack(() => form.followDescription(latest));
+    if ([lastFormerFile, generation, savedDescription].some(Boolean)) untrack(() => form.followDescription(latest));
   });
 
   $effect(() => form.keepTexts());

@@ -12,6 +12,7 @@
   import { m } from '../../paraglide/messages';
   import type { WatchedVideo } from '../../video/details/watched-video.svelte';
   import { correctCaptions } from './correct-captions';
+  import { readEdits } from './kept-drafts.svelte';
   import { WORDS } from './text-words';
 
   interface Props {
@@ -36,7 +37,12 @@
   }
 
   function about(caption: Caption): string {
-    const parts = [caption.kind === 'captions' && m.edit_caption_full(), caption.origin === 'embedded' && m.edit_caption_embedded()];
+    const isUnsaved = readEdits({ id: video.id, of, language: caption.language }) !== null;
+    const parts = [
+      caption.kind === 'captions' && m.edit_caption_full(),
+      caption.origin === 'embedded' && m.edit_caption_embedded(),
+      isUnsaved && m.edit_unsaved(),
+    ];
     return parts.filter(Boolean).join(' · ');
   }
 </script>

@@ -7,19 +7,15 @@ export interface TimedText {
   text: string;
 }
 
-export interface CaptionText extends TimedText {
+export interface Cue extends TimedText {
   /** Identifies the cue in other versions of the file: its start, and its place among the cues with that start. */
   key: string;
+  /** The cue as the file has it, with its identifier, settings and tags. Empty for a new cue. */
+  source: string;
 }
 
-interface Cue extends TimedText {
-  /** An identifier, and the times with their settings. */
-  head: string;
-  /** The text with its tags. */
-  marked: string;
-  /** The empty lines after the cue. */
-  tail: string;
-}
+/** Headers, notes, styles, regions and cues without a text are strings. */
+export type Block = Cue | string;
 
 /** One part of a text: a tag or a character. */
 interface Token {
@@ -35,95 +31,56 @@ const TIMES = new RegExp(String.raw`(${TIME})\s+-->\s*(${TIME})`);
 const CUE = new RegExp(String.raw`^((?:[^\r\n]*${LINE_END})?\s*${TIMES.source}[^\r\n]*${LINE_END})([^]+?)(${LINE_END}*)$`);
 /** Marks for the direction of writing are invisible. */
 const REFERENCES: Record<string, string> = {
-  '&amp;': '&', '&lt;': '<', '&gt;': '>', '&quot;': '"', '&#39;': "'", '&nbsp;': '\u00a0', '&lrm;': '', '&rlm;': '',
+  '&amp;': '&',
+  '&lt;': '<',
+  '&gt;': '>',
+  '&quot;': '"',
+  '&#39;': "'",
+  '&nbsp;': '\u00a0',
+  '&lrm;': '',
+  '&rlm;': '',
 };
 const TOKEN = new RegExp(String.raw`<[^>]*>?|${Object.keys(REFERENCES).join('|')}|\r\n?|[^]`, 'gu');
+const EMPTY_LINE_AT_END = new RegExp(`${LINE_END}{2}$`);
+/** Limits the work of comparing two texts. Cues have about 80 characters. */
+const COMPARED_CHARS_MAX = 500;
 
-export function readTexts(file: string): CaptionText[] {
-  return keyedBlocks(file).flatMap(({ cue }) => cue ?? []);
+export function readTexts(file: string): Cue[] {
+  return readBlocks(file).filter(isCue);
 }
 
-/** Returns `file` with the cues of `other` that have these keys. They replace its own, or are inserted at their time. */
-export function takeCues(file: string, other: string, keys: Set<string>): string {
-  const merged = keyedBlocks(file);
-  const offered = keyedBlocks(other);
-  const starts = new Set(offered.flatMap(({ cue }) => (cue && keys.has(cue.key) ? [cue.start_ms] : [])));
-  for (const taken of offered) {
-    if (!taken.cue || !starts.has(taken.cue.start_ms)) continue;
-    const { key, start_ms } = taken.cue;
-    const same = merged.findIndex(({ cue }) => cue?.key === key);
-    // Missing cues with the same start come along, because the keys count them.
-    if (same >= 0 && !keys.has(key)) continue;
-    const later = merged.findIndex(({ cue }) => cue && cue.start_ms > start_ms);
-    if (same >= 0) merged[same] = taken;
-    else merged.splice(later >= 0 ? later : merged.length, 0, taken);
-  }
-  return join(merged.map(({ block }) => block));
+export function isCue(block: Block): block is Cue {
+  return typeof block !== 'string';
 }
 
-/** Gives the cues with these keys a new start. They keep their length and their place in the file. */
-export function moveCues(file: string, starts_ms: Record<string, number>): string {
-  const moved = keyedBlocks(file).map(({ block, cue }) => {
-    const start_ms = cue ? starts_ms[cue.key] : undefined;
-    if (!cue || start_ms === undefined) return block;
-    return block.replace(TIMES, writeTimes(start_ms, start_ms + cue.end_ms - cue.start_ms));
+export function readBlocks(file: string): Block[] {
+  const counts = new Map<number, number>();
+  return (file.match(BLOCK) ?? []).map((source) => {
+    const [, , start = '', end = '', marked = ''] = CUE.exec(source) ?? [];
+    const text = /[<&\r]/.test(marked) ? marked.replace(TOKEN, readToken) : marked;
+    if (!text.trim()) return source;
+    const start_ms = readTime(start);
+    counts.set(start_ms, (counts.get(start_ms) ?? 0) + 1);
+    return { key: `${start_ms} ${counts.get(start_ms)}`, start_ms, end_ms: readTime(end), text, source };
   });
-  return moved.join('');
 }
 
-/** Adds cues to a file, which may be empty, and sorts all cues by their start. */
-export function addCues(file: string, added: TimedText[]): string {
-  const written = added.map(({ start_ms, end_ms, text }) => `${writeTimes(start_ms, end_ms)}\n${escape(withoutEmptyLines(text))}\n`);
-  const all = keyedBlocks(join([file || 'WEBVTT\n', ...written]));
-  const sorted = all.flatMap(({ block, cue }) => (cue ? [{ block, cue }] : [])).sort((a, b) => a.cue.start_ms - b.cue.start_ms);
-  return join(all.map(({ block, cue }) => (cue ? (sorted.shift()?.block ?? '') : block)));
+/** Returns the source of a cue with other times or another text. It is empty if the text is. */
+export function rewriteCue(cue: Cue, { start_ms, end_ms, text }: TimedText): string {
+  const isMoved = start_ms !== cue.start_ms || end_ms !== cue.end_ms;
+  if (!isMoved && text === cue.text) return cue.source;
+  const typed = withoutEmptyLines(text);
+  if (!typed) return '';
+  if (!cue.source) return `${writeTimes(start_ms, end_ms)}\n${escape(typed)}\n`;
+  const [, head = '', , , marked = '', tail = ''] = CUE.exec(cue.source) ?? [];
+  return (isMoved ? head.replace(TIMES, writeTimes(start_ms, end_ms)) : head) + correct(marked, typed) + tail;
 }
 
 /** The last block of a file may lack the empty line that ends it. */
-function join(parts: string[]): string {
-  return parts.map((block, i) => (block && i < parts.length - 1 ? withEmptyLine(block) : block)).join('');
-}
-
-function withEmptyLine(block: string): string {
-  return new RegExp(`${LINE_END}{2}$`).test(block) ? block : `${block.replace(/[\r\n]+$/, '')}\n\n`;
-}
-
-function keyedBlocks(file: string): { block: string; cue: CaptionText | null }[] {
-  const counts = new Map<number, number>();
-  return blocks(file).map((block) => {
-    const cue = parseCue(block);
-    if (!cue) return { block, cue };
-    const { start_ms, end_ms, text } = cue;
-    counts.set(start_ms, (counts.get(start_ms) ?? 0) + 1);
-    return { block, cue: { key: `${start_ms} ${counts.get(start_ms)}`, start_ms, end_ms, text } };
-  });
-}
-
-/** Replaces the texts that `readTexts` has returned. A cue with an empty text is removed. */
-export function replaceTexts(file: string, texts: string[]): string {
-  let index = 0;
-  const corrected = blocks(file).map((block) => {
-    const cue = parseCue(block);
-    if (!cue) return block;
-    const text = texts[index++] ?? cue.text;
-    if (text === cue.text) return block;
-    const typed = withoutEmptyLines(text);
-    return typed ? cue.head + correct(cue.marked, typed) + cue.tail : '';
-  });
-  return corrected.join('');
-}
-
-function blocks(file: string): string[] {
-  const start = /^[\r\n]*/.exec(file)?.[0] ?? '';
-  return [start, ...(file.match(BLOCK) ?? [])];
-}
-
-/** Returns null for headers, notes, styles and regions, and for cues without a text. */
-function parseCue(block: string): Cue | null {
-  const [, head = '', start = '', end = '', marked = '', tail = ''] = CUE.exec(block) ?? [];
-  const text = tokens(marked).map(({ read }) => read).join('');
-  if (!text.trim()) return null;
-  return { start_ms: readTime(start), end_ms: readTime(end), text, head, marked, tail };
+export function joinBlocks(sources: string[]): string {
+  const ended = (source: string): string => (EMPTY_LINE_AT_END.test(source) ? source : `${source.replace(/[\r\n]+$/, '')}\n\n`);
+  const filled = sources.filter(Boolean);
+  return filled.map((source, i) => (i < filled.length - 1 ? ended(source) : source)).join('');
 }
 
 function readTime(time: string): number {
@@ -152,34 +109,58 @@ function readToken(written: string): string {
 
 /** An empty line would end the cue. */
 function withoutEmptyLines(text: string): string {
-  return text.split('\n').filter((line) => line.trim()).join('\n');
+  return text
+    .split('\n')
+    .filter((line) => line.trim())
+    .join('\n');
 }
 
 /** Replaces only the characters that differ, so that all tags stay where they are. */
 function correct(marked: string, text: string): string {
+  if (!/[<>&\r]/.test(marked)) return escape(text);
   const all = tokens(marked);
-  const old = all.filter(({ read }) => read);
-  const typed = [...text];
-  const common_max = Math.min(old.length, typed.length);
-  let start = 0;
-  while (start < common_max && old[start]?.read === typed[start]) start += 1;
-  let end = 0;
-  while (end < common_max - start && old.at(-1 - end)?.read === typed.at(-1 - end)) end += 1;
-  // New characters take the place of an old one, which says on which side of a tag they belong.
-  if (start + end === old.length) {
-    if (start > 0) start -= 1;
-    else end -= 1;
-  }
-  const replaced = old.slice(start, old.length - end);
-  const inserted = escape(typed.slice(start, typed.length - end).join(''));
-  const corrected = all.map((token) => {
-    if (token === replaced[0]) return inserted;
-    return replaced.includes(token) ? '' : token.written;
+  const old = all.map(({ read }) => read).filter(Boolean);
+  const successors = align(old, [...text]).values();
+  const corrected = all.map(({ read, written }) => {
+    const successor = read && (successors.next().value ?? '');
+    return successor === read ? written : escape(successor);
   });
   // An arrow would begin another cue. New characters are escaped, but its `>` can be an old one.
   return corrected.join('').replaceAll('-->', '--&gt;');
 }
 
-function escape(text: string): string {
+/** Returns the typed characters that take the place of each old one. `old` is not empty. */
+function align(old: string[], typed: string[]): string[] {
+  const common_max = Math.min(old.length, typed.length);
+  let start = 0;
+  while (start < common_max && old[start] === typed[start]) start += 1;
+  let end = 0;
+  while (end < common_max - start && old.at(-1 - end) === typed.at(-1 - end)) end += 1;
+  // New characters take the place of an old one, which says on which side of a tag they belong.
+  if (start + end === old.length) {
+    if (start > 0) start -= 1;
+    else end -= 1;
+  }
+  const middle = alignMiddle(old.slice(start, old.length - end), typed.slice(start, typed.length - end));
+  return [...old.slice(0, start), ...middle, ...old.slice(old.length - end)];
+}
+
+/** A cue can have two corrections with tags between them, such as one for each speaker. The longest unchanged part separates them. */
+function alignMiddle(old: string[], typed: string[]): string[] {
+  let best = { length: 0, inOld: 0, inTyped: 0 };
+  const comparedCount = Math.max(old.length, typed.length) > COMPARED_CHARS_MAX ? 0 : old.length;
+  for (let inOld = 0; inOld < comparedCount; inOld += 1) {
+    for (let inTyped = 0; inTyped < typed.length; inTyped += 1) {
+      let length = 0;
+      while (inOld + length < old.length && old[inOld + length] === typed[inTyped + length]) length += 1;
+      if (length > best.length) best = { length, inOld, inTyped };
+    }
+  }
+  if (best.length < 2) return old.map((_, i) => (i === 0 ? typed.join('') : ''));
+  const before = align(old.slice(0, best.inOld + 1), typed.slice(0, best.inTyped + 1));
+  return [...before, ...align(old.slice(best.inOld + 1), typed.slice(best.inTyped + 1))];
+}
+
+export function escape(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

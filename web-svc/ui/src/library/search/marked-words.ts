@@ -1,5 +1,5 @@
 /**
- * Marks words in a text. Results of a search name their words. The transcript and the caption editor search in the browser, by the
+ * Marks words in a text. Results of a search name their words. The transcript searches in the browser, by the
  * rules of the server's plain search: case, accents and hyphens do not matter, other forms count, and the last word may be incomplete.
  */
 
@@ -15,7 +15,7 @@ const WORD = /[\p{L}\p{N}]+/gu;
 /** Scripts that write words without spaces. */
 const UNSPACED = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Thai}\p{Script=Lao}\p{Script=Khmer}\p{Script=Myanmar}]/u;
 /** A letter or digit of the other scripts, in a pattern. */
-const LETTER = String.raw`(?!${UNSPACED.source})[\p{L}\p{N}]`;
+export const LETTER = String.raw`(?!${UNSPACED.source})[\p{L}\p{N}]`;
 /** A word, or one character of a script without spaces. Unicode gives the Japanese sign for long vowels no script. */
 const RUN = new RegExp(String.raw`${UNSPACED.source}|ー|(?:${LETTER}|\p{M})+`, 'gu');
 /** A character within a word that people leave out, in a pattern. */

@@ -98,7 +98,8 @@ export class Loader {
       this.#engine = engine;
       loadedGenerations.set(media, source.generation ?? undefined);
       this.hasOwnTracks = engine.player !== null;
-      window.triton = { player: engine.player, video: media };
+      // The preview of an editor can open over the page's player.
+      window.triton ??= { player: engine.player, video: media };
       await engine.load(source, playing);
     });
     this.#prepared = null;
@@ -112,7 +113,7 @@ export class Loader {
       const last = this.#engine;
       this.#released = (last ? last.close() : loaded).then(() => undefined);
       this.#engine = null;
-      delete window.triton;
+      if (window.triton?.video === media) delete window.triton;
     };
   }
 

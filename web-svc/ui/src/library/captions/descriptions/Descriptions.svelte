@@ -11,6 +11,7 @@
   import CaptionForm from '../CaptionForm.svelte';
   import CaptionList from '../CaptionList.svelte';
   import { correctCaptions } from '../correct-captions';
+  import { readEdits } from '../kept-drafts.svelte';
   import { spokenCaptions } from './slide-draft';
 
   interface Props {
@@ -25,7 +26,14 @@
 
   /** People expect descriptions in the language of the sound. */
   const likely = $derived([spokenCaptions(video.captions, regionalLocale())?.language ?? [], regionalLocale()].flat());
-  const language = $derived(picked ?? likely.map((tag) => inLanguage(known, tag)?.language).find(Boolean) ?? 'en');
+  /** A language whose first texts are not saved yet, so that the list lacks it. */
+  const begun = $derived(known.map(({ language }) => language).find(isBegun));
+  const language = $derived(picked ?? begun ?? likely.map((tag) => inLanguage(known, tag)?.language).find(Boolean) ?? 'en');
+
+  function isBegun(language: string): boolean {
+    const isListed = textsOf(video, 'descriptions').some((texts) => texts.language === language);
+    return !isListed && readEdits({ id: video.id, of: 'descriptions', language }) !== null;
+  }
 
   function write(): void {
     void correctCaptions({ id: video.id, of: 'descriptions', caption: { language }, onChange: (changed) => watched.replace(changed) });
@@ -43,7 +51,9 @@
         {#each known as { language: tag, name } (tag)}<option value={tag}>{name}</option>{/each}
       </select>
     </label>
-    <button class="button" type="button" onclick={write}><Icon icon={Pencil} />{m.edit_ad_write()}</button>
+    <button class="button" type="button" onclick={write}>
+      <Icon icon={Pencil} />{language === begun ? m.edit_continue() : m.edit_ad_write()}
+    </button>
     <button class="button" type="button" onclick={() => (isUploading = true)}><Icon icon={Upload} />{m.edit_ad_upload()}</button>
   </div>
 </div>

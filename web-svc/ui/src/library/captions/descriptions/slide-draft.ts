@@ -25,8 +25,8 @@ export function draftFromSlides(slides: TimedText[], speech: TimedText[], descri
     if (described_ms.some((time_ms) => time_ms >= from_ms && time_ms < slide.end_ms - SLIDE_LATE_MS)) return [];
     const meanwhile = speech.filter(({ start_ms, end_ms }) => end_ms > from_ms && start_ms < slide.end_ms);
     const spoken = new Set(meanwhile.flatMap(({ text }) => wordsOf(text)));
-    const shownBefore = new Set(linesOf(slides[i - 1]?.text ?? '').map(spelling));
-    const missed = linesOf(slide.text).filter((line) => !shownBefore.has(spelling(line)) && !isMostlySpoken(line, spoken));
+    const shownBefore = new Set(slideLines(slides[i - 1]?.text ?? '').map(spelling));
+    const missed = slideLines(slide.text).filter((line) => !shownBefore.has(spelling(line)) && !isMostlySpoken(line, spoken));
     return missed.length > 0 ? [newDescription(slide.start_ms, shortText(missed))] : [];
   });
 }
@@ -41,7 +41,7 @@ export function spokenCaptions(captions: Caption[], language: string): Caption |
 }
 
 /** Leaves out bullets, page numbers, and the stray signs that text recognition finds in pictures. */
-function linesOf(text: string): string[] {
+export function slideLines(text: string): string[] {
   const lines = text.split('\n').map((line) => line.trim().replace(BULLET, ''));
   return lines.filter((line) => lettersIn(wordsOf(line)) > 1 && !PAGE_NUMBER.test(line));
 }
@@ -50,7 +50,7 @@ function wordsOf(text: string): string[] {
   return typedLetters(text).match(WORD) ?? [];
 }
 
-function spelling(line: string): string {
+export function spelling(line: string): string {
   return wordsOf(line).join('');
 }
 

@@ -2,10 +2,10 @@
 <script lang="ts">
   import type { HTMLTextareaAttributes } from 'svelte/elements';
 
-  let { value = $bindable(), ...attributes }: Omit<HTMLTextareaAttributes, 'value'> & { value: string | undefined } = $props();
+  const { value, ...attributes }: HTMLTextareaAttributes & { value: string } = $props();
 </script>
 
-<span class="text" data-text={value}><textarea class="input" rows="1" {...attributes} bind:value></textarea></span>
+<span class="text" data-text={value}><textarea class="input" rows="1" {...attributes} {value}></textarea></span>
 
 <style>
   /* The copy of the text gives the field its height. */
@@ -35,8 +35,6 @@
     overflow: hidden;
     overflow-wrap: anywhere;
     resize: none;
-    /* Below the search field. */
-    scroll-margin-top: 4rem;
   }
 
   @media (pointer: coarse) {
