@@ -22,6 +22,12 @@ export const GROUPS: Rolldown.CodeSplittingGroup[] = [
   },
   { name: 'watch', test: /src\/app\/watch\/Watch\.svelte|src\/video\/player\/(PlayerError\.svelte|chapters|captions\/caption-cues)/ },
   { name: 'engine', test: /src\/video\/player\/(engine|loader)\./ },
+  { name: 'words', test: /src\/library\/search\/(marked-words|Marked)\./ },
+  { name: 'transcript', test: /src\/library\/captions\/(correct-captions|transcript-lines)\./ },
+  {
+    name: 'discussion',
+    test: /src\/api\/(library\/comments|offline\/drafts)\.|src\/lib\/repeat\.|\/(comments_off|errors_text_restored)\./,
+  },
 ];
 
 /** The watch page loads the common file, so texts and requests that only other pages need stay with those pages. */
