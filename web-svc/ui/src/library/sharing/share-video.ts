@@ -13,7 +13,7 @@ import { m } from '../../paraglide/messages';
 import { hasEnded, hasGuests, isWithheld, widestVisibility, type Shared } from '../../video/audience/reach';
 import { chosenNames } from '../../video/audience/who-can-watch';
 
-export const OTHER_DEVICES_GUIDE = '/help/run/accounts#the-first-administrator';
+export const OTHER_DEVICES_GUIDE = '/help/run/accounts#other-devices';
 
 export interface ShareOptions {
   /** The current position of the player. The link can start there. */
