@@ -13,13 +13,16 @@ api = Api(FACTS["web"])
 
 def existing(operation: str) -> dict[str, str] | None:
     """Path parameters for the operation, or None if it is about something else."""
-    return {"id": attended_video()} if operation in REPORTS else None
+    if operation == "showOwnProgress":
+        return {"id": api.send("GET", f"/api/v1/videos/{attended_video()}").json()["collection"]}
+    return {"id": attended_video()} if operation in (*REPORTS, "showOwnShare") else None
 
 
 def complete(operation: str, case) -> None:
     """Replaces ranges that end before they start, and keeps the reports within the limits of one person."""
     if operation in REPORTS:
         case.body.update(begins_view=False, played=[{"start_ms": 0, "end_ms": 1}])
+    if operation in (*REPORTS, "showOwnShare") and case.query:
         case.query.pop("collection", None)
 
 

@@ -56,7 +56,7 @@ for picture in ("image/jpeg", "image/png", "image/webp"):
 def before_call(context, case, kwargs):
     operation = case.operation.definition.raw["operationId"]
     if is_valid(case, ParameterLocation.PATH):
-        known = collection_cases.existing(operation, case.operation.path, VIDEO) or statistics_cases.existing(operation)
+        known = statistics_cases.existing(operation) or collection_cases.existing(operation, case.operation.path, VIDEO)
         known = known or stream_cases.existing(operation, case.operation.path) or comment_cases.existing(operation)
         known = known or platform_cases.existing(operation)
         known = known or people_cases.existing(operation) or edit_cases.existing(operation) or existing(operation)

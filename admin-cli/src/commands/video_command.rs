@@ -375,10 +375,11 @@ fn home(video: &Video) -> String {
     title.zip(video.collection).map(|(title, id)| format!("{title} ({id})")).unwrap_or_default()
 }
 
-fn loan(Loan { collection, title, lent_by, available_from }: &Loan) -> String {
+fn loan(Loan { collection, title, lent_by, available_from, allow_download }: &Loan) -> String {
     let lender = lent_by.as_ref().map(|name| format!(" by {name}")).unwrap_or_default();
     let start = available_from.map(|time| format!(", from {}", quantities::utc(time))).unwrap_or_default();
-    format!("{title} ({collection}){lender}{start}")
+    let download = if *allow_download { ", with downloads" } else { "" };
+    format!("{title} ({collection}){lender}{start}{download}")
 }
 
 pub(crate) fn state(video: &Video) -> String {

@@ -21,7 +21,13 @@ fn course(id: CollectionId) -> Value {
 async fn commands_send_loans_and_ends_and_show_them() {
     let (server, id, mut cells) = (Server::start().await, CollectionId::generate(), video("Cells", VideoState::Ready));
     let available_from = "2027-02-01T08:00:00Z".parse().ok();
-    cells.loan = Some(Loan { collection: id, title: "Biology".to_owned(), lent_by: None, available_from });
+    cells.loan = Some(Loan {
+        allow_download: false,
+        collection: id,
+        title: "Biology".to_owned(),
+        lent_by: None,
+        available_from,
+    });
     cells.loans.extend(cells.loan.clone());
     let (path, video) = (format!("/api/v1/collections/{id}"), cells.id);
     let mut copy = course(id);

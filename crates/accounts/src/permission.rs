@@ -110,9 +110,9 @@ pub fn may_lend(
 }
 
 /// Returns true if `identity` may download the original.
-pub fn may_download(identity: &Identity, video: &VideoRecord, home: Option<&CollectionRecord>) -> bool {
+pub fn may_download<'a>(identity: &Identity, video: &VideoRecord, within: impl Into<Within<'a>>) -> bool {
     let action = if video.downloads_off { Action::Manage } else { Action::Watch };
-    permits(identity, action, audience::for_use(Use::Download, video, home.into()), clock::now())
+    permits(identity, action, audience::for_use(Use::Download, video, within.into()), clock::now())
 }
 
 /// Returns true if a list or a notice may lead `identity` to the video, provided that they know these collections.

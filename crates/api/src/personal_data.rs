@@ -154,7 +154,7 @@ const STREAM: &[Extract] = &[
 ];
 const SHARES: Extract = by_field("shared-with-you", "access/users", &[]);
 const SAVED: &[Extract] = &[by_key("saved", &["shortcuts", "pinned", "notices_read_at"])];
-const ATTENDANCE: &[Extract] = &[by_key("attendance", &["last_date", "parts", "finished"])];
+const ATTENDANCE: &[Extract] = &[by_key("attendance", &["last_date", "parts", "finished", "versions"])];
 const GRADE: &[Extract] = &[by_key("grades", &["collection", "video", "parts", "expires_at"])];
 /// Feedback belongs to its hand-in, so the store does not count it among the comments that go with their author.
 const COMMENT: &[Extract] = &[

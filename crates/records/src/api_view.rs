@@ -124,6 +124,9 @@ pub fn files(record: &VideoRecord) -> VideoFiles {
         original: route::DOWNLOAD.replace("{id}", &record.id.to_string()),
         replacement: record.replacement.as_ref().map(|replacement| replacement.file_name.clone()),
         former: former.collect(),
+        version: Some(record.file_number().version),
+        watch_again: record.file_in_work().watch_again,
+        has_attendance: false,
     }
 }
 

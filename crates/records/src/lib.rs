@@ -52,7 +52,7 @@ pub use video::{
 };
 pub use video_media::{
     BlobSet, BroadcastEvent, BroadcastRecord, CaptionSources, CompleteCaption, CutsRecord, DeckRecord, Download,
-    EndReason, Event, FormerFileRecord, FoundFiles, FoundVideos, Mark, Media, MovedCaptions, SlidesRecord, SourceNote,
-    Version, Work, cut_chapters,
+    EndReason, Event, FileNumber, FormerFileRecord, FoundFiles, FoundVideos, Mark, Media, MovedCaptions, SlidesRecord,
+    SourceNote, Version, Work, cut_chapters,
 };
 pub use work_mark::{GroupChange, RestoreRecord, Task, TaskRecord, WorkKind, WorkMark};

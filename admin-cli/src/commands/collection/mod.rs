@@ -92,6 +92,9 @@ pub(crate) enum CollectionCommand {
         collection: Chosen,
         /// The title of the copy
         title: String,
+        /// Let its audience download the videos, except those whose downloads are off
+        #[arg(long)]
+        allow_download: bool,
     },
     /// Take a collection out of its viewers' lists, and close its hand-in links. This deletes nothing and ends no access
     Archive(Chosen),
@@ -107,6 +110,8 @@ pub(crate) enum CollectionCommand {
         #[arg(long)]
         everybody: bool,
     },
+    /// Show which of its videos you have finished, if it records who has watched
+    Progress(Chosen),
     /// Delete a collection and end its links. Its videos stay, with only their own audience
     Delete(Chosen),
     /// Add shortcuts, which grant nothing, or lend videos. To move videos in, use `video edit --collection`
@@ -127,6 +132,14 @@ pub(crate) enum CollectionCommand {
         /// Keep them from its audience until this time, such as "2026-07-12 08:00", or `none`
         #[arg(long, value_name = "TIME", value_parser = |text: &str| or_none(text, quantities::start_time))]
         available_from: NewTime,
+    },
+    /// Let the audience of this collection download lent videos. You must manage them
+    AllowDownload {
+        #[command(flatten)]
+        selection: Selection,
+        /// End the permission instead
+        #[arg(long)]
+        off: bool,
     },
     /// Remove shortcuts and loans. To take videos out of their home, use `video edit --no-collection`
     Remove(Selection),
@@ -274,16 +287,22 @@ pub(crate) async fn run(session: &Session, command: CollectionCommand) -> Result
             }
             show(client.edit_collection(collection.id, &patch).await?)
         }
-        CollectionCommand::Copy { collection, title } => loan_commands::copy(session, collection.id, title).await,
+        CollectionCommand::Copy { collection, title, allow_download } => {
+            loan_commands::copy(session, collection.id, title, allow_download).await
+        }
         CollectionCommand::Archive(Chosen { id }) => show(client.edit_collection(id, &archiving(true)).await?),
         CollectionCommand::Unarchive(Chosen { id }) => show(client.edit_collection(id, &archiving(false)).await?),
         CollectionCommand::Schedule { selection, available_from } => {
             loan_commands::schedule(session, selection, available_from).await
         }
+        CollectionCommand::AllowDownload { selection, off } => {
+            loan_commands::allow_download(session, selection, !off).await
+        }
         CollectionCommand::Statistics(Chosen { id }) => statistics_commands::of_collection(session, id).await,
         CollectionCommand::Attendance { collection, everybody } => {
             statistics_commands::attendance(session, collection.id, everybody).await
         }
+        CollectionCommand::Progress(Chosen { id }) => statistics_commands::progress(session, id).await,
         CollectionCommand::Delete(Chosen { id }) => {
             client.delete_collection(id).await?;
             session.output.note(&format!("Deleted {id}. Its videos stay, with only their own audience."));

@@ -1,8 +1,10 @@
-//! `tritonctl video statistics`, `collection statistics` and `collection attendance`.
+//! `tritonctl video statistics`, `collection statistics`, `collection attendance` and `collection progress`.
 
 use triton_api::{
     CollectionId, VideoId,
-    rest::statistics::{AttendancePage, AttendanceQuery, Attendee, CURVE_VIEWERS_MIN, Period, Statistics},
+    rest::statistics::{
+        AttendancePage, AttendanceQuery, Attendee, CURVE_VIEWERS_MIN, OwnProgress, OwnShare, Period, Statistics,
+    },
 };
 
 use crate::{
@@ -39,7 +41,25 @@ pub(super) async fn attendance(session: &Session, id: CollectionId, everybody: b
         let hint = format!("Nothing is recorded until you run `tritonctl collection edit {id} --attendance on`.");
         session.output.note(&hint);
     }
-    session.output.show(&list, attendees)
+    session.output.show(&list, |list| format!("{}\n\n{}", attendees(list), versions(list)).trim_end().to_owned())
+}
+
+pub(super) async fn progress(session: &Session, id: CollectionId) -> Result<(), Failure> {
+    session.output.show(&session.client.own_progress(id).await?, |OwnProgress { completion, videos }| {
+        let mut rows = table::with_headings(&["ID", "~TITLE", ">WATCHED", "STATE"]);
+        for OwnShare { video, watched, finished, .. } in videos {
+            let state = match watched.outdated_version {
+                _ if *finished => "finished",
+                Some(_) => "watch again",
+                None => "open",
+            };
+            table::add(
+                &mut rows,
+                [video.id.to_string(), video.title.clone(), format!("{}%", watched.percent), state.to_owned()],
+            );
+        }
+        format!("{} of {} finished\n\n{}", completion.finished, completion.total, table::render(&rows, "No videos."))
+    })
 }
 
 fn render(statistics: &Statistics) -> String {
@@ -104,4 +124,22 @@ fn attendees(list: &AttendancePage) -> String {
         table::add(&mut rows, cells);
     }
     table::render(&rows, "Nobody has watched yet.")
+}
+
+/// The versions that people have watched of the videos that have had several files.
+fn versions(list: &AttendancePage) -> String {
+    let mut rows = table::with_headings(&["~VIDEO", ">VERSION NOW", "USER", ">VERSION WATCHED", ">COUNTS"]);
+    for video in list.assigned.iter().flatten() {
+        let Some(current) = video.current_version else { continue };
+        for person in &list.items {
+            let Some(watched) = person.videos.iter().find(|watched| watched.id == video.id) else { continue };
+            let Some(version) = watched.version.or(watched.outdated_version) else { continue };
+            let share = format!("{}%", watched.percent);
+            table::add(
+                &mut rows,
+                [video.title.clone(), current.to_string(), person.name.clone(), version.to_string(), share],
+            );
+        }
+    }
+    table::render(&rows, "")
 }

@@ -24,6 +24,9 @@ pub(crate) struct ReplaceCommand {
     /// Discard a new file that is still being uploaded or processed, or that has failed
     #[arg(long, conflicts_with = "file")]
     cancel: bool,
+    /// People must watch the new file: attendance no longer counts the earlier ones
+    #[arg(long, conflicts_with = "cancel")]
+    watch_again: bool,
     /// Return as soon as the upload is complete
     #[arg(long)]
     no_wait: bool,
@@ -43,12 +46,12 @@ pub(crate) struct FilesCommand {
 }
 
 pub(crate) async fn replace(session: &Session, command: ReplaceCommand) -> Result<(), Failure> {
-    let ReplaceCommand { id, file, no_wait, .. } = command;
+    let ReplaceCommand { id, file, watch_again, no_wait, .. } = command;
     let Some(path) = file else {
         return super::finish(session, session.client.cancel_replacement(id).await?, false).await;
     };
     let (part, bar) = file_part(&path).await?;
-    let sent = session.client.replace_file(id, part).await;
+    let sent = session.client.replace_file(id, part, watch_again).await;
     bar.finish_and_clear();
     super::finish(session, sent?, !no_wait).await
 }

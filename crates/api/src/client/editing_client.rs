@@ -29,10 +29,11 @@ impl WebClient {
     }
 
     /// Uploads a file that replaces the current one as soon as it is processed.
-    pub async fn replace_file(&self, id: VideoId, file: Part) -> Result<Video, ClientError> {
+    pub async fn replace_file(&self, id: VideoId, file: Part, watch_again: bool) -> Result<Video, ClientError> {
         let url = format!("{}{}", self.origin, path(route::FILE, id));
+        let form = if watch_again { Form::new().text("watch_again", "true") } else { Form::new() };
         // There is no total time limit, because a large file can take hours.
-        let request = self.caller.request(Method::PUT, &url).multipart(Form::new().part("file", file));
+        let request = self.caller.request(Method::PUT, &url).multipart(form.part("file", file));
         self.caller.json(&url, request).await
     }
 

@@ -3,7 +3,7 @@
 use super::{ClientError, WebClient, web_client::query_string};
 use crate::{
     CollectionId, VideoId,
-    rest::statistics::{AttendancePage, AttendanceQuery, Statistics, route},
+    rest::statistics::{AttendancePage, AttendanceQuery, OwnProgress, Statistics, route},
 };
 
 impl WebClient {
@@ -15,6 +15,11 @@ impl WebClient {
     /// The statistics of a collection.
     pub async fn collection_statistics(&self, id: CollectionId) -> Result<Statistics, ClientError> {
         self.get(&route::OF_COLLECTION.replace("{id}", &id.to_string())).await
+    }
+
+    /// The caller's own attendance in a collection.
+    pub async fn own_progress(&self, id: CollectionId) -> Result<OwnProgress, ClientError> {
+        self.get(&route::PROGRESS.replace("{id}", &id.to_string())).await
     }
 
     /// One page of the people who have watched the videos of a collection.

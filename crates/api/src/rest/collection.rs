@@ -10,6 +10,7 @@ use super::{
     loan::NamedVideo,
     lti::Course,
     schema::Name,
+    statistics::Completion,
     video::{Audience, SharedWith, Video, Visibility},
 };
 use crate::{CollectionId, LinkId, VideoId, json_object};
@@ -105,6 +106,9 @@ pub struct Collection {
     #[serde(default)]
     #[schema(required)]
     pub takes_attendance: bool,
+    /// The caller's own progress, if it takes attendance. Only in a list that was asked for it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub completion: Option<Completion>,
     /// True if its audience can discuss all its videos.
     #[serde(default)]
     #[schema(required)]
@@ -290,6 +294,9 @@ pub struct CollectionQuery {
     /// List only collections whose `due_at` is to come, or has passed within the last 7 days.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub due: bool,
+    /// Add `completion` to the collections that take attendance.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub completion: bool,
     /// List only collections that show an open hand-in link, and fill in their `listed_hand_in_links`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub hand_ins: bool,

@@ -96,6 +96,15 @@ pub struct VideoFiles {
     pub replacement: Option<String>,
     /// The files that were replaced, the latest first.
     pub former: Vec<FormerFile>,
+    /// The number of the current file, from 1. Attendance lists name it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<u32>,
+    /// True if the replacement, or else the current file, was uploaded with `watch_again`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub watch_again: bool,
+    /// True if the home or a borrower records who watches the video.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_attendance: bool,
 }
 
 /// A file that was replaced.
@@ -117,6 +126,9 @@ pub struct FileForm {
     /// The new file.
     #[schema(value_type = Binary)]
     pub file: Vec<u8>,
+    /// With `true`, attendance no longer counts the earlier files once this one plays. By default, they keep counting.
+    #[schema(nullable = false, example = "true")]
+    pub watch_again: Option<String>,
 }
 
 /// The choice between the original and the cut video.

@@ -63,11 +63,13 @@ pub enum Feature {
     TunedEncoding,
     /// Assignments with instructions or reminders, and more than ten in a collection.
     Assignments,
+    /// New files that people must watch again.
+    WatchAgain,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 30] = [
+    pub const ALL: [Self; 31] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -98,6 +100,7 @@ impl Feature {
         Self::Replanning,
         Self::TunedEncoding,
         Self::Assignments,
+        Self::WatchAgain,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -133,6 +136,7 @@ impl Feature {
             Self::Replanning => "replanning",
             Self::TunedEncoding => "tuned-encoding",
             Self::Assignments => "assignments",
+            Self::WatchAgain => "watch-again",
         }
     }
 
@@ -169,6 +173,7 @@ impl Feature {
             Self::Replanning => "miss recent uploads",
             Self::TunedEncoding => "encode parts of a video with other settings",
             Self::Assignments => "hide instructions, send wrong reminders, and drop earlier assignments",
+            Self::WatchAgain => "count people as finished who have watched only the former file",
         }
     }
 
@@ -205,6 +210,7 @@ impl Feature {
             Self::Replanning => "Changing a running rebalance",
             Self::TunedEncoding => "Encoding at a lower cost, and mending sound",
             Self::Assignments => "Using instructions, reminders or more than ten assignments",
+            Self::WatchAgain => "Asking people to watch a new file again",
         }
     }
 }

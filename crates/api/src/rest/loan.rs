@@ -33,6 +33,9 @@ pub struct Loan {
     /// Until this time, the audience of that collection cannot watch the video there.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub available_from: Option<Timestamp>,
+    /// True if the audience of that collection may download the video while its downloads are on.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_download: bool,
 }
 
 /// Changes to a loan.
@@ -44,6 +47,10 @@ pub struct LoanPatch {
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
     #[schema(value_type = Option<Timestamp>)]
     pub available_from: Option<Option<Timestamp>>,
+    /// Lets the audience of this collection, without its guests, download the video while its downloads are on. Only
+    /// somebody who also manages the video may change this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allow_download: Option<bool>,
 }
 
 /// A video that an answer points out.
@@ -63,6 +70,9 @@ pub struct NewCopy {
     /// The title, at most 300 characters and not empty.
     #[schema(min_length = 1, max_length = 300, pattern = r"[^\s\x00-\x1f\x7f-\x9f]")]
     pub title: String,
+    /// Sets `allow_download` in all loans of the copy.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_download: bool,
 }
 
 /// The copy of a collection.

@@ -25,6 +25,8 @@ pub mod route {
     pub const ATTENDANCE: &str = "/api/v1/collections/{id}/attendance";
     /// That list as CSV.
     pub const ATTENDANCE_CSV: &str = "/api/v1/collections/{id}/attendance.csv";
+    /// The caller's own entry in that list.
+    pub const PROGRESS: &str = "/api/v1/collections/{id}/progress";
 
     /// Returns true if a path is that of [`PLAYED`].
     pub fn is_played(path: &str) -> bool {
@@ -194,6 +196,21 @@ pub struct AttendancePage {
     /// All people of the audience who have not begun, sorted by name. Only on the first page, and only with `everybody`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub not_begun: Option<Vec<MissingPerson>>,
+    /// The videos that people have to finish, in the order of the collection. Only on the first page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub assigned: Option<Vec<AssignedVideo>>,
+}
+
+/// A video that the audience of a collection can watch, or could until its end.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct AssignedVideo {
+    /// The video's id.
+    pub id: VideoId,
+    /// The title.
+    pub title: String,
+    /// The number of the file that plays. Absent if the video has had only one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub current_version: Option<u32>,
 }
 
 /// A person of a collection's audience who has not begun to watch, or has not handed in.
@@ -234,4 +251,48 @@ pub struct AttendedVideo {
     pub id: VideoId,
     /// The share, from 0 to 100. Parts that were played again count once.
     pub percent: u8,
+    /// The number of the file with which the person finished, or else of the latest one that they played. Absent if they
+    /// have played no file that counts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<u32>,
+    /// The number of a file that the person has finished, but that no longer counts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub outdated_version: Option<u32>,
+}
+
+/// The number of assigned videos that a person has finished in a collection.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Completion {
+    /// The videos of which they have played at least 90 per cent.
+    pub finished: usize,
+    /// The videos that the audience can watch, or could until their end.
+    pub total: usize,
+    /// True if there are videos, and the person has finished all of them.
+    pub finished_all: bool,
+    /// The time at which they finished the last one. Absent if they have not, or if an older version has recorded it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub finished_at: Option<Timestamp>,
+}
+
+/// The caller's attendance in a collection.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct OwnProgress {
+    /// The figures for the whole collection.
+    pub completion: Completion,
+    /// The assigned videos that the caller finds now, in the order of the collection.
+    pub videos: Vec<OwnShare>,
+}
+
+/// The caller's attendance of one video.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct OwnShare {
+    /// The video.
+    pub video: AssignedVideo,
+    /// The share that counts.
+    pub watched: AttendedVideo,
+    /// True from 90 per cent on.
+    pub finished: bool,
+    /// The start of the first part that the caller has not played.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub missing_from_ms: Option<u64>,
 }

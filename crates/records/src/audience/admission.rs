@@ -174,8 +174,8 @@ impl Via {
         }
     }
 
-    /// Returns true if it offers only playback with a grant. The original of a loan is not the borrower's, and editors can
-    /// replace that of a hand-in.
+    /// Returns true if it offers only playback with a grant, unless a loan allows downloads. The original of a loan is not
+    /// the borrower's, and editors can replace that of a hand-in.
     pub fn is_only_for_playback(self) -> bool {
         matches!(self, Self::HandIn(_) | Self::Loan(_))
     }

@@ -87,13 +87,17 @@ pub fn guests_download(video: &VideoRecord, home: Option<&CollectionRecord>, lin
         && admissions.any(|one| one.who == Principal::Guests(link) && one.holds_at(clock::now()))
 }
 
-/// A loan lets the audience and the editors of the borrower watch, and nothing else. Its start does not bind the editors.
+/// A loan lets the audience and the editors of the borrower watch. Its start does not bind the editors.
+/// It can also allow downloads, but never to guests.
 fn of_loan<'a>(loan: &'a LoanRecord, borrowers: &'a [CollectionRecord]) -> impl Iterator<Item = Admission<'a>> {
     let via = Via::Loan(loan.collection);
     let borrower = borrowers.iter().find(|borrower| borrower.id == loan.collection);
     let editors = borrower.into_iter().flat_map(editors).map(move |who| Admission::new(who, via, Action::Watch));
     let times = Availability { from: loan.available_from, until: None };
-    through(loan.collection, borrower, via, times).chain(editors)
+    through(loan.collection, borrower, via, times).chain(editors).map(move |one| {
+        let downloads = loan.allow_download && !matches!(one.who, Principal::Guests(_));
+        Admission { downloads, ..one }
+    })
 }
 
 /// The owner and the viewers of a home or a borrower. Without its record, the collection admits nobody.

@@ -17,6 +17,9 @@ pub struct LoanRecord {
     /// The time until which only the people in charge of the collection may watch.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub available_from: Option<Timestamp>,
+    /// True if the audience may also download the video. Older processes refuse these downloads.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_download: bool,
     /// Changes with a later start, which ends earlier grants. It begins at a random value, so that a second loan to the same
     /// collection does not revive the grants of the first.
     pub epoch: u32,
@@ -28,7 +31,15 @@ pub struct LoanRecord {
 impl LoanRecord {
     pub fn new(collection: CollectionId, lender: Option<UserId>) -> Self {
         let (created_at, epoch) = (clock::now(), rand::random());
-        Self { collection, lender, created_at, available_from: None, epoch, rest: UnknownFields::new() }
+        Self {
+            collection,
+            lender,
+            created_at,
+            available_from: None,
+            allow_download: false,
+            epoch,
+            rest: UnknownFields::new(),
+        }
     }
 }
 

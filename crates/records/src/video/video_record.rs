@@ -23,7 +23,7 @@ pub const PART_BYTES: u64 = HASHED_PART_BYTES;
 pub struct VideoRecord {
     /// The version of this shape.
     pub v: u32,
-    /// Only [`Self::apply`] changes it.
+    /// After the upload, only [`Self::apply`] changes it.
     #[serde(flatten)]
     media: Media,
     /// The title that viewers see.
@@ -222,6 +222,9 @@ pub struct Original {
     /// True if somebody has undone the mending of its sound.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub keeps_sound: bool,
+    /// True if watching an earlier file does not count for this one.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub watch_again: bool,
 }
 
 impl Original {
@@ -283,6 +286,7 @@ impl VideoRecord {
             file_name: file_name.chars().take(255).collect(),
             upload: None,
             keeps_sound: false,
+            watch_again: false,
         };
         Self {
             v: 1,
@@ -363,6 +367,12 @@ impl VideoRecord {
     /// video waits for its review even for them.
     pub fn watching_sender(&self) -> Option<UserId> {
         self.hand_in.as_ref()?.sender.filter(|_| !self.needs_review && self.original.upload.is_none())
+    }
+
+    /// Makes this upload the replacement for the file of another video.
+    pub fn set_replaced(&mut self, video: Option<VideoId>, watch_again: bool) {
+        self.replaces = video;
+        self.media.original.watch_again = watch_again && video.is_some();
     }
 
     /// Changes its media. A refused event changes nothing.

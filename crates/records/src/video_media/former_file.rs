@@ -108,6 +108,7 @@ impl Media {
     pub(super) fn bring_back(&mut self, file: VideoId, now: Timestamp) -> Result<(), Refusal> {
         let former = self.take_former_file(file)?;
         self.switch_file(former.original, former.cuts, now);
+        self.number_returned_file();
         (self.published, self.captions) = (former.published, former.captions);
         self.description = with_chapter_lines(&self.description, &former.chapters);
         self.chosen_poster = self.chosen_poster.take().or(former.chosen_poster);

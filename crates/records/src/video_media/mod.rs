@@ -20,6 +20,7 @@ mod early;
 mod edit_notes;
 mod end_reason;
 mod event;
+mod file_numbers;
 mod former_file;
 mod moved_captions;
 mod reach;
@@ -49,6 +50,7 @@ pub use cuts_record::{CompleteCaption, CutsRecord};
 pub use edit_notes::SourceNote;
 pub use end_reason::EndReason;
 pub use event::Event;
+pub use file_numbers::FileNumber;
 pub use former_file::FormerFileRecord;
 pub use moved_captions::{CaptionSources, MovedCaptions};
 pub use reach::Download;
@@ -122,6 +124,9 @@ pub struct Media {
     /// The latest changes of the file that have moved watch positions, the latest last.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     switches: Vec<former_file::Switch>,
+    /// The files that have taken over, the latest last. Their numbers outlive the former files.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    file_changes: Vec<file_numbers::FileChange>,
     /// The generations that have played before, the latest last. Open pages still send their times.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     former_versions: Vec<versions::VersionRecord>,

@@ -53,6 +53,7 @@ impl Media {
             needs_review: false,
             set_aside: BTreeSet::new(),
             switches: Vec::new(),
+            file_changes: Vec::new(),
             former_versions: Vec::new(),
             note: None,
         }
@@ -168,6 +169,7 @@ impl Media {
         self.end_live_playback();
         if let Some(replacement) = self.replacement.take() {
             self.switch_file(replacement, None, now);
+            self.number_new_file();
         }
         if published.is_cut() {
             self.take_captions(captions, now);

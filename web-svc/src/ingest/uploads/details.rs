@@ -18,11 +18,21 @@ use crate::{
 };
 
 /// The names of the details.
-pub(super) const NAMES: [&str; 8] =
-    ["title", "description", "visibility", "collection", "tags", "recorded_at", "available_from", "available_until"];
+pub(super) const NAMES: [&str; 9] = [
+    "title",
+    "description",
+    "visibility",
+    "collection",
+    "tags",
+    "recorded_at",
+    "available_from",
+    "available_until",
+    "watch_again",
+];
 
 /// The details of a new video.
 #[derive(Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent details")]
 pub(super) struct Details {
     pub(super) title: Option<Title>,
     pub(super) description: Option<String>,
@@ -36,8 +46,9 @@ pub(super) struct Details {
     pub(super) is_draft: bool,
     /// True if its encoding gives way to other uploads.
     pub(super) is_bulk: bool,
-    /// The video whose file the upload replaces. All other details are ignored then.
+    /// The video whose file the upload replaces. All details except `watch_again` are ignored then.
     pub(super) replaces: Option<VideoId>,
+    pub(super) watch_again: bool,
     /// True if `collection` or `replaces` was not an id. The sender may have relied on the audience of that target.
     pub(super) has_unreadable_target: bool,
 }
@@ -79,6 +90,7 @@ impl Details {
             "recorded_at" => self.recorded_at = time()?,
             "available_from" => self.available_from = time()?,
             "available_until" => self.available_until = time()?,
+            "watch_again" => self.watch_again = matches!(&*text.trim().to_lowercase(), "true" | "yes" | "on" | "1"),
             _ => {}
         }
         Ok(())
@@ -94,6 +106,9 @@ impl Details {
     /// Checks that the caller may upload into the collection, and that no older service would ignore a restriction.
     pub(super) async fn check(&self, app: &App, caller: &Identity) -> Result<(), UploadError> {
         if let Some(id) = self.replaces {
+            if self.watch_again {
+                app.membership.require(Feature::WatchAgain)?;
+            }
             return replacement::check(app, caller, id).await.map(drop);
         }
         if self.visibility.is_some_and(Visibility::is_restricted) {
@@ -123,7 +138,8 @@ impl Details {
     /// that the collection decides. Elsewhere, the settings of the site do.
     pub(super) async fn complete(&mut self, app: &App, caller: &Identity) -> Result<(), UploadError> {
         if self.replaces.is_some() {
-            *self = Self { replaces: self.replaces, visibility: Some(Visibility::Private), ..Self::default() };
+            let Self { replaces, watch_again, .. } = *self;
+            *self = Self { replaces, watch_again, visibility: Some(Visibility::Private), ..Self::default() };
         }
         if self.visibility.is_none() {
             let has_target = self.collection.is_some() || self.has_unreadable_target;
@@ -153,7 +169,7 @@ impl Details {
         record.check_times()?;
         record.is_released = self.is_draft.then_some(false);
         record.is_bulk = self.is_bulk;
-        record.replaces = self.replaces;
+        record.set_replaced(self.replaces, self.watch_again);
         record.apply(Event::Described(self.description.clone().unwrap_or_default()))
     }
 }

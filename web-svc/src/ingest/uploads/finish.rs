@@ -30,7 +30,8 @@ pub(super) async fn queue(
     // Boxed because these futures are large and would be part of every request that may end an upload.
     let info = Box::pin(planner.probe(source.source(), &cancel)).await?;
     if let Some(id) = details.map_or(video.replaces, |details| details.replaces) {
-        return Box::pin(replacement::take_upload(app, video, len_bytes, id)).await;
+        let watch_again = details.map_or(video.original.watch_again, |details| details.watch_again);
+        return Box::pin(replacement::take_upload(app, video, len_bytes, id, watch_again)).await;
     }
     let recorded_at = recording_time(info.recorded_at, &video.original.file_name);
     let plan = Box::pin(planner.plan(info, source.source(), &cancel)).await?;

@@ -54,6 +54,7 @@ pub(crate) async fn take_upload(
     upload: &VideoRecord,
     len_bytes: u64,
     id: VideoId,
+    watch_again: bool,
 ) -> Result<VideoRecord, UploadError> {
     let commit = decide(&*app.journal, || async {
         let key = RecordKey::from(RecordKey::video(upload.id));
@@ -62,7 +63,8 @@ pub(crate) async fn take_upload(
         // The sender may have lost the right during the upload.
         let before = check(app, &sender(app, upload).await?, id).await?;
         let mut after = before.value.clone();
-        after.apply(Event::Replaced(Original { len_bytes, upload: Some(upload.id), ..upload.original.clone() }))?;
+        let file = Original { len_bytes, upload: Some(upload.id), watch_again, ..upload.original.clone() };
+        after.apply(Event::Replaced(file))?;
         let (commit, change) = Commit::prepare::<UploadError>(app, before, after).await?;
         let mut change = change.delete(key, Expect::At(placeholder.revision));
         if let Some(Stored { value, revision }) = app.store.get::<UploadRecord>(&RecordKey::upload(upload.id)).await? {

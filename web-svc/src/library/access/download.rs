@@ -9,10 +9,14 @@ use triton_accounts::{
 };
 use triton_api::{CollectionId, LinkId, UserId, VideoId, clock, rest::collection};
 use triton_http::ApiError;
-use triton_records::{CollectionRecord, LinkRecord, VideoRecord, api_view, audience, title_of_file};
+use triton_records::{CollectionRecord, LinkRecord, VideoCollections, VideoRecord, api_view, audience, title_of_file};
 
 use super::{AuthorizedCollection, Watch, no_collection, path_id, playable::GrantInPath};
 use crate::{app::App, library::playback::download_file::DownloadFile};
+
+/// No video reaches this access epoch. A download through a loan uses it, because the end of a loan does not raise the epoch
+/// of the video. Its grant would otherwise keep playing the video.
+const NO_PLAYBACK_EPOCH: u32 = u32::MAX;
 
 /// Returns true if the caller, or the grant in the path of the request, permits the download.
 pub(super) async fn is_permitted(
@@ -20,19 +24,19 @@ pub(super) async fn is_permitted(
     grant: Option<GrantInPath>,
     caller: &Identity,
     video: &VideoRecord,
-    home: Option<&CollectionRecord>,
+    collections: &VideoCollections,
 ) -> Result<bool, ApiError> {
-    if may_download(caller, video, home) {
+    if may_download(caller, video, collections) {
         return Ok(true);
     }
     let Some(GrantInPath(grant)) = grant else { return Ok(false) };
     let grant = app.accounts.grants().await?.verify(&grant, video.id, clock::now());
     Ok(match grant.map(|grant| grant.reason) {
         Some(Reason::Download { person: UserId::LOCAL, epoch }) => epoch == video.access.epoch,
-        Some(Reason::Download { person, epoch }) if epoch == video.access.epoch => {
-            app.accounts.identity_of(person).await?.is_some_and(|person| may_download(&person, video, home))
+        Some(Reason::Download { person, epoch }) if epoch == video.access.epoch || epoch == NO_PLAYBACK_EPOCH => {
+            app.accounts.identity_of(person).await?.is_some_and(|person| may_download(&person, video, collections))
         }
-        Some(Reason::Link(id)) => audience::guests_download(video, home, id),
+        Some(Reason::Link(id)) => audience::guests_download(video, collections.home.as_ref(), id),
         _ => false,
     })
 }
@@ -42,18 +46,23 @@ pub(super) async fn address(
     app: &App,
     caller: &Identity,
     video: &VideoRecord,
-    home: Option<&CollectionRecord>,
+    collections: &VideoCollections,
 ) -> Result<Option<String>, ApiError> {
-    if !may_download(caller, video, home) {
+    if !may_download(caller, video, collections) {
         return Ok(None);
     }
     let path = api_view::download_path(video);
-    if may_download(&Identity::ANYBODY, video, home) {
+    if may_download(&Identity::ANYBODY, video, collections) {
         return Ok(Some(path));
     }
-    let reason = Reason::Download { person: caller.user_id().unwrap_or(UserId::LOCAL), epoch: video.access.epoch };
-    // The grant also plays the video.
-    let ends_at = watching_ends_at(caller, video, home.into());
+    let home = collections.home.as_ref();
+    let (epoch, ends_at) = if may_download(caller, video, home) {
+        // The grant also plays the video.
+        (video.access.epoch, watching_ends_at(caller, video, home.into()))
+    } else {
+        (NO_PLAYBACK_EPOCH, None)
+    };
+    let reason = Reason::Download { person: caller.user_id().unwrap_or(UserId::LOCAL), epoch };
     let grant =
         app.accounts.grants().await?.issue(video.id, app.accounts.grant_for(caller, reason), clock::now(), ends_at);
     Ok(Some(format!("{}{grant}{path}", grant::PREFIX)))
@@ -106,9 +115,10 @@ impl Downloader {
         else {
             return Ok(None);
         };
-        let home = app.store.home_of(&video).await?;
+        let collections = app.store.collections_of(&video).await?;
+        let home = &collections.home;
         let has_link = self.link.is_some_and(|link| audience::guests_download(&video, home.as_ref(), link));
-        if !has_link && !may_download(&caller, &video, home.as_ref()) {
+        if !has_link && !may_download(&caller, &video, &collections) {
             return Ok(None);
         }
         let knows_sender = may(&caller, Action::Manage, &video, home.as_ref());

@@ -97,6 +97,7 @@ pub(crate) async fn loan(
         title: borrower.title.clone(),
         lent_by,
         available_from: loan.available_from,
+        allow_download: loan.allow_download,
     }))
 }
 

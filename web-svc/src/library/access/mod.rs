@@ -203,8 +203,7 @@ impl<P: Permission> Authorized<P> {
         let video = video.ok_or_else(|| not_found(id))?;
         let collections = app.store.collections_of(&video.value).await?;
         let (is_permitted, refusal) = if P::IS_DOWNLOAD {
-            let is_permitted =
-                download::is_permitted(app, grant, &caller, &video.value, collections.home.as_ref()).await?;
+            let is_permitted = download::is_permitted(app, grant, &caller, &video.value, &collections).await?;
             let detail = "The owner has turned off downloads of this video. You can still watch it.";
             let detail =
                 if video.value.downloads_off { detail } else { "You can watch this video, but not download it." };

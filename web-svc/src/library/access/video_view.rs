@@ -9,6 +9,7 @@ use triton_api::{
     CollectionId, clock,
     rest::{
         collection::VideoHome,
+        editing::VideoFiles,
         file_notice::{FileNotice, kind},
         hand_in::HandedIn,
         video::{Video, VideoState},
@@ -43,12 +44,14 @@ pub(crate) async fn view_through(
     let (home, prefix) = (collections.home.as_ref(), media_prefix(app, caller, record, collections, through).await?);
     let mut video = common_view(app, record, &prefix).await?;
     video.ready_in_minutes = Box::pin(forecast::ready_in_minutes(app, record)).await?;
-    video.download = video.download.and(download::address(app, caller, record, home).await?);
+    video.download = video.download.and(download::address(app, caller, record, collections).await?);
     video.can_manage = may(caller, Action::Manage, record, home);
     video.can_own = may(caller, Action::Own, record, home);
     video.owner = people::owner_name(app, caller, &record.access).await?;
     if video.can_manage {
-        (video.cuts, video.files) = (record.cuts_view(true), Some(api_view::files(record)));
+        let has_attendance = home.into_iter().chain(&collections.borrowers).any(|one| one.attendance_since.is_some());
+        video.cuts = record.cuts_view(true);
+        video.files = Some(VideoFiles { has_attendance, ..api_view::files(record) });
         video.notices = notices(record, collections);
         if let Some(broadcast) = &record.broadcast {
             video.live.iter_mut().for_each(|live| live.stream = broadcast.stream);

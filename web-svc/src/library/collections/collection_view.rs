@@ -74,6 +74,7 @@ impl Visit<'_> {
             pinned: pinned.contains(&collection.id),
             is_saved: collection.saver().is_some(),
             takes_attendance: collection.attendance_since.is_some(),
+            completion: None,
             allow_comments: collection.allow_comments,
             due_at: collection.due_at,
             available_until: collection.available_until,
@@ -141,15 +142,20 @@ impl Visit<'_> {
         Ok(videos)
     }
 
-    /// A loan permits no download, but the visitor may have the right anyway.
+    /// Loans that allow downloads are tried first. The visitor may also have the right without the loan.
     async fn has_downloads(&self, videos: &[ListedVideo], can_manage: bool) -> Result<bool, ApiError> {
         if videos.iter().any(|video| !video.is_lent && (can_manage || !video.downloads_off)) {
             return Ok(true);
         }
-        let lent: Vec<_> = videos.iter().filter(|video| video.is_lent).take(LENT_DOWNLOADS_TRIED_MAX).collect();
+        let mut lent: Vec<_> = videos.iter().filter(|video| video.is_lent).collect();
+        if lent.len() > LENT_DOWNLOADS_TRIED_MAX {
+            let allowed = self.app.store.videos_lent_with_downloads(self.collection.id).await?;
+            lent.sort_by_key(|video| video.downloads_off || allowed.binary_search(&video.id).is_err());
+            lent.truncate(LENT_DOWNLOADS_TRIED_MAX);
+        }
         for ListedVideo { id, .. } in lent {
             if let Some(video) = self.app.store.video(*id).await?
-                && may_download(self.caller, &video.value, self.app.store.home_of(&video.value).await?.as_ref())
+                && may_download(self.caller, &video.value, &self.app.store.collections_of(&video.value).await?)
             {
                 return Ok(true);
             }

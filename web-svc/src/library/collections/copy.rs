@@ -3,7 +3,11 @@
 use triton_accounts::{Action, Identity, may};
 use triton_api::{
     CollectionId, Language, VideoId, clock,
-    rest::{collection::CollectionPatch, feature::Feature, loan::NamedVideo},
+    rest::{
+        collection::CollectionPatch,
+        feature::Feature,
+        loan::{NamedVideo, NewCopy},
+    },
 };
 use triton_http::ApiError;
 use triton_metadata::store::EntryListing;
@@ -17,7 +21,7 @@ pub(crate) async fn copy(
     app: &App,
     caller: &Identity,
     original: &CollectionRecord,
-    title: String,
+    NewCopy { title, allow_download }: NewCopy,
     language: Option<Language>,
 ) -> Result<(CollectionRecord, Vec<NamedVideo>), ApiError> {
     app.membership.require(Feature::Loans)?;
@@ -43,7 +47,7 @@ pub(crate) async fn copy(
     let details =
         CollectionPatch { title: Some(title), description, order, allow_comments, ..CollectionPatch::default() };
     let copy = create(app, caller, &details).await?;
-    if let Err(error) = fill(app, caller, &copy, &lent).await {
+    if let Err(error) = fill(app, caller, &copy, &lent, allow_download).await {
         if let Err(error) = delete(app, caller, copy.id).await {
             tracing::warn!(collection.id = %copy.id, ?error, "cannot delete an unfinished copy of a collection");
         }
@@ -53,7 +57,13 @@ pub(crate) async fn copy(
     Ok((copy, not_lent))
 }
 
-async fn fill(app: &App, caller: &Identity, copy: &CollectionRecord, videos: &[VideoId]) -> Result<(), ApiError> {
-    loans::commit(app, caller, copy.id, videos).await?;
+async fn fill(
+    app: &App,
+    caller: &Identity,
+    copy: &CollectionRecord,
+    videos: &[VideoId],
+    allow_download: bool,
+) -> Result<(), ApiError> {
+    loans::commit(app, caller, copy.id, videos, allow_download).await?;
     entries::place(app, copy, videos, None).await
 }

@@ -41,7 +41,7 @@ pub(crate) async fn lend(
         check_lendable(&Authorized::<Manage>::of(app, caller, *id).await?.video.value, collection.id)?;
     }
     entries::check_places(app, collection, ids, before).await?;
-    let lent = commit(app, caller, collection.id, ids).await?;
+    let lent = commit(app, caller, collection.id, ids, false).await?;
     app.accounts.note(caller, lent.into_iter().map(|id| noted_loan("video-lent", id, collection.id)).collect()).await;
     entries::place(app, collection, ids, before).await
 }
@@ -52,11 +52,12 @@ pub(super) async fn commit(
     caller: &Identity,
     collection: CollectionId,
     ids: &[VideoId],
+    allow_download: bool,
 ) -> Result<Vec<VideoId>, ApiError> {
     let add = |video: &mut VideoRecord| {
         check_lendable(video, collection)?;
         if video.collection != Some(collection) && video.loan_to(collection).is_none() {
-            video.loans.push(LoanRecord::new(collection, caller.user_id()));
+            video.loans.push(LoanRecord { allow_download, ..LoanRecord::new(collection, caller.user_id()) });
         }
         Ok(())
     };
@@ -119,6 +120,26 @@ pub(crate) async fn schedule(
     if !app.accounts.edit_loans_with_notices(&[id], announced(caller, set)).await?.is_empty() {
         let detail = from.as_ref().map(AuditDetail::new);
         app.accounts.note(caller, vec![NotedChange { detail, ..noted_loan("loan-scheduled", id, collection) }]).await;
+    }
+    Ok(())
+}
+
+/// Lets the audience of a collection download a lent video, or ends that. The caller manages both.
+pub(crate) async fn allow_download(
+    app: &App,
+    caller: &Identity,
+    id: VideoId,
+    collection: CollectionId,
+    is_allowed: bool,
+) -> Result<(), ApiError> {
+    let set = |video: &mut VideoRecord| {
+        let loan = video.loans.iter_mut().find(|loan| loan.collection == collection).ok_or_else(not_lent)?;
+        loan.allow_download = is_allowed;
+        Ok(())
+    };
+    if !app.accounts.edit_loans(&[id], set).await?.is_empty() {
+        let event = if is_allowed { "loan-downloads-on" } else { "loan-downloads-off" };
+        app.accounts.note(caller, vec![noted_loan(event, id, collection)]).await;
     }
     Ok(())
 }

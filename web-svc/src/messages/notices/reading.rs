@@ -20,7 +20,7 @@ use crate::{
     app::App,
     base::catalogue::Catalogue,
     library::{collections::entries, links::hand_ins},
-    teaching::comments,
+    teaching::{comments, statistics::attendance::own_progress},
 };
 
 /// The number of videos and comments that one list looks at.
@@ -185,8 +185,10 @@ impl List<'_> {
             if let Some(code) = entry.finding.as_ref().filter(|_| self.caller.is_admin()) {
                 notice.finding = warnings::current(self.app, code).await?;
             }
-            let holds =
-                notice.finding.is_some() || collection.is_some_and(|one| self.holds_for_collection(entry, &one));
+            let holds = match &collection {
+                Some(one) => self.holds_for_collection(entry, one) && !self.is_done(entry.kind, one).await?,
+                None => notice.finding.is_some(),
+            };
             return Ok(holds.then_some((entry.kind, notice)));
         };
         let video = self.app.store.video(id).await?.map(|video| video.value);
@@ -284,6 +286,14 @@ impl List<'_> {
             NoticeKind::Deletion => is_ahead(collection.deletion_time()) && manages,
             _ => false,
         }
+    }
+
+    /// Returns true if the notice asks the caller to watch a collection that they have finished.
+    async fn is_done(&self, kind: NoticeKind, collection: &CollectionRecord) -> Result<bool, ApiError> {
+        if !matches!(kind, NoticeKind::Due | NoticeKind::Reminder) {
+            return Ok(false);
+        }
+        Ok(own_progress::completion(self.app, self.caller, collection).await?.is_some_and(|own| own.finished_all))
     }
 
     /// The name of a group may have passed to another class since the notice was written.

@@ -149,6 +149,11 @@ fn has_descriptions(record: &MetadataRecord) -> bool {
     RecordKind::of(&record.key) == RecordKind::Video && serde_json::from_str(record.value.get()).is_ok_and(has_some)
 }
 
+fn has_several_editions(record: &MetadataRecord) -> bool {
+    let has_some = |video: VideoRecord| video.has_several_editions();
+    RecordKind::of(&record.key) == RecordKind::Video && serde_json::from_str(record.value.get()).is_ok_and(has_some)
+}
+
 fn is_early_job(record: &MetadataRecord) -> bool {
     let is_early = |job: JobRecord| job.kind.early_piece().is_some();
     RecordKind::of(&record.key) == RecordKind::Job && serde_json::from_str(record.value.get()).is_ok_and(is_early)
@@ -169,6 +174,9 @@ fn is_of_assignments(record: &MetadataRecord) -> bool {
 
 /// The newest feature that a record needs.
 pub(crate) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
+    if has_several_editions(record) {
+        return Some(Feature::WatchAgain);
+    }
     if is_of_assignments(record) {
         return Some(Feature::Assignments);
     }

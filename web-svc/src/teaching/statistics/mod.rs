@@ -80,6 +80,14 @@ impl Played {
         Ok(Self { begins_view: *begins_view, ranges_ms: ranges_ms.collect(), duration_ms })
     }
 
+    /// Like [`Self::checked`], but measures a late report about a former file by the length of that file.
+    fn as_seen(video: &VideoRecord, report: &PlayReport, generation: Option<Generation>) -> Result<Self, ApiError> {
+        let played = Self::checked(video, report, generation)?;
+        let Some(duration_ms) = generation.and_then(|named| video.former_duration_ms(named)) else { return Ok(played) };
+        let ranges_ms = report.played.iter().map(|part| part.start_ms.min(duration_ms)..part.end_ms.min(duration_ms));
+        Ok(Self { ranges_ms: ranges_ms.collect(), duration_ms, ..played })
+    }
+
     fn total_ms(&self) -> u64 {
         self.ranges_ms.iter().map(|range| range.end - range.start).fold(0, u64::saturating_add)
     }

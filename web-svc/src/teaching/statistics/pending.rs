@@ -31,6 +31,8 @@ pub(super) struct Pending(Arc<Mutex<Sums>>);
 struct Sums {
     counters: BTreeMap<VideoId, Counters>,
     attendance: BTreeMap<(CollectionId, UserId), AttendanceRecord>,
+    /// The attendance of the last batch, whose commit may still be under way.
+    taken_attendance: BTreeMap<(CollectionId, UserId), AttendanceRecord>,
     grades: BTreeMap<RecordKey, (UserId, GradeRecord)>,
 }
 
@@ -53,6 +55,16 @@ impl Pending {
         self.lock().attendance.entry((collection, person)).and_modify(|sum| sum.add(&record)).or_insert(record);
     }
 
+    /// The sums of a person that the store may lack, the earliest first.
+    pub(super) fn attendance(&self, collection: CollectionId, person: UserId) -> Vec<AttendanceRecord> {
+        let sums = self.lock();
+        [&sums.taken_attendance, &sums.attendance]
+            .iter()
+            .filter_map(|all| all.get(&(collection, person)))
+            .cloned()
+            .collect()
+    }
+
     pub(super) fn add_grade(&self, person: UserId, grade: GradeRecord) {
         self.lock().grades.entry(grade.key(person)).and_modify(|(_, sum)| sum.add(&grade)).or_insert((person, grade));
     }
@@ -63,7 +75,10 @@ impl Pending {
 
     /// Removes all sums. Each of them belongs to another record.
     pub(super) fn take(&self) -> VecDeque<Addition> {
-        let Sums { counters, attendance, grades } = std::mem::take(&mut *self.lock());
+        let mut sums = self.lock();
+        let Sums { counters, attendance, grades, .. } = std::mem::take(&mut *sums);
+        sums.taken_attendance.clone_from(&attendance);
+        drop(sums);
         let counters = counters.into_iter().map(|(video, counters)| Addition::Counters(video, counters));
         let attendance = attendance.into_iter().map(|((home, person), sum)| Addition::Attendance(home, person, sum));
         grades

@@ -95,13 +95,6 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "cancelReplacement"
         | "restoreFormerFile"
         | "deleteFormerFile"
-        | "showVideoStatistics"
-        | "downloadVideoStatistics"
-        | "reportAttendance"
-        | "showOwnShare"
-        | "reportGrade"
-        | "showGrade"
-        | "reportPlayed"
         | "listSlides"
         | "readSlides"
         | "startTranscription"
@@ -127,7 +120,8 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "cancelYearEnd" | "countRoles" | "testMail" | "showNextSteps" => Access::Admins,
         "beginSecondFactor" | "confirmSecondFactor" => Access::Oneself,
         _ => {
-            let others = [access_in_library, access_for_platforms, access_to_broadcasts, access_to_media];
+            let others =
+                [access_in_library, access_for_platforms, access_to_broadcasts, access_to_media, access_to_reports];
             return others.iter().find_map(|of| of(operation));
         }
     })
@@ -140,6 +134,12 @@ fn access_to_media(operation: &str) -> Option<Access> {
         "checkMediaAccess" => Some(Access::Caches),
         _ => None,
     }
+}
+
+fn access_to_reports(operation: &str) -> Option<Access> {
+    let writes = matches!(operation, "reportPlayed" | "reportAttendance" | "reportGrade");
+    let reads = matches!(operation, "showVideoStatistics" | "downloadVideoStatistics" | "showOwnShare" | "showGrade");
+    (writes || reads).then_some(Access::OfVideo)
 }
 
 fn access_to_broadcasts(operation: &str) -> Option<Access> {

@@ -6,6 +6,7 @@ mod audiences;
 mod deletion_day;
 pub(crate) mod hand_ins;
 mod later_audiences;
+mod lent_downloads;
 mod links;
 pub(crate) mod loans;
 mod many_videos;

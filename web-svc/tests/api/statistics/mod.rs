@@ -4,3 +4,4 @@ mod attendance;
 mod counting;
 pub(crate) mod course;
 mod kept_figures;
+mod own_progress;

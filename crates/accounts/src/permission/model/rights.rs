@@ -74,7 +74,8 @@ impl World {
         if is_guest || may(identity, Action::Watch, video, &collections) {
             rights.push(right(Use::Watch, None));
         }
-        if link.is_some_and(|link| audience::guests_download(video, home, link)) || may_download(identity, video, home)
+        if link.is_some_and(|link| audience::guests_download(video, home, link))
+            || may_download(identity, video, &collections)
         {
             rights.push(right(Use::Download, None));
         }

@@ -123,11 +123,12 @@ impl World {
         });
     }
 
-    /// Makes a loan, moves its start, or ends it.
+    /// Makes a loan, moves its start, allows its downloads, or ends it.
     fn lend(&mut self) {
         let (at, borrower, start) = (self.any_video(), self.any_collection_id(), self.time());
         self.edit_video(at, |video| match video.loans.iter().position(|loan| loan.collection == borrower) {
             Some(place) if start.is_some() => video.loans[place].available_from = start,
+            Some(place) if !video.loans[place].allow_download => video.loans[place].allow_download = true,
             Some(place) => drop(video.loans.remove(place)),
             None if video.collection == Some(borrower) => {}
             None => video.loans.push(LoanRecord::new(borrower, video.access.owner)),
@@ -187,6 +188,7 @@ impl World {
             file_name: "b.mp4".to_owned(),
             upload: Some(VideoId::generate()),
             keeps_sound: false,
+            watch_again: false,
         };
         let cut = Event::Cut(vec![TimeRange { start_ms: self.rng.random_range(1..5_000), end_ms: 9_000 }]);
         let (at, event) = (self.any_video(), if self.rng.random_bool(0.5) { cut } else { Event::Replaced(file) });

@@ -52,6 +52,19 @@ impl Store {
         Ok(videos)
     }
 
+    /// Those of [`Self::videos_lent_to`] whose loan allows downloads.
+    pub async fn videos_lent_with_downloads(&self, id: CollectionId) -> Result<Vec<VideoId>, StoreError> {
+        let query = sqlx::query(
+            "SELECT v.id FROM video_loans l CROSS JOIN videos v ON v.row_id = l.video
+               CROSS JOIN records r ON r.key = 'video/' || v.id CROSS JOIN json_each(r.value, '$.loans') loan
+             WHERE l.collection = ? AND loan.value ->> 'collection' = l.collection AND loan.value ->> 'allow_download'",
+        );
+        let rows = query.bind(id.to_string()).fetch_all(&self.readers).await.during("listing lent downloads")?;
+        let mut videos: Vec<VideoId> = ids(&rows);
+        videos.sort_unstable();
+        Ok(videos)
+    }
+
     /// The chosen loans.
     pub async fn loans(&self, scope: LoanScope) -> Result<Vec<AlikeLoans>, StoreError> {
         let mut query = QueryBuilder::new(format!(

@@ -83,6 +83,7 @@ impl World {
                     file_name: "b.mp4".to_owned(),
                     upload: Some(id),
                     keeps_sound: false,
+                    watch_again: false,
                 };
                 if self.commit(Event::Replaced(file), vec![(BlobSet::Original(id), word(id, WHOLE))]) {
                     self.truth.replacement = Some(id);

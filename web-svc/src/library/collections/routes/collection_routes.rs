@@ -27,7 +27,7 @@ use crate::{
         links::hand_ins,
         videos::routes::video_list::{cursor, language, page_limit, position},
     },
-    teaching::statistics::attendance,
+    teaching::statistics::attendance::{self, own_progress},
 };
 
 /// The time for which a collection stays in the list of due ones after its date.
@@ -80,6 +80,11 @@ pub(super) async fn list(
     listed.retain(|collection| !collection.is_archived || is_in_charge_of(&caller, collection));
     let summaries = listed.iter().map(|one| Box::pin(summary(&app, &caller, one, &pinned, language.clone())));
     let mut items = list_items::build(summaries.collect()).await?;
+    if query.completion {
+        for (item, collection) in items.iter_mut().zip(&listed) {
+            item.completion = own_progress::completion(&app, &caller, collection).await?;
+        }
+    }
     if query.hand_ins {
         for (item, collection) in items.iter_mut().zip(&listed) {
             item.listed_hand_in_links = hand_ins::listed(&app, &caller, collection).await?;

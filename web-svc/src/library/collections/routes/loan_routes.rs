@@ -34,9 +34,9 @@ pub(super) struct LoanPath {
     collection_id: CollectionId,
 }
 
-/// Give a lent video a later start in this collection.
+/// Give a lent video a later start in this collection, or allow its download.
 ///
-/// Its editors can watch it before that. People who lose access have to stop watching within a few seconds.
+/// The editors can watch it before its start. People who lose access have to stop watching within a few seconds.
 #[utoipa::path(
     patch, path = collection::route::SHORTCUT, tag = "collections", operation_id = "editLoan", request_body = LoanPatch,
     params(("id" = CollectionId, Path, description = "The id of the collection."), ("video_id" = VideoId, Path, description = "The id of the video.")),
@@ -54,8 +54,14 @@ pub(super) async fn edit(
 ) -> Result<Json<Video>, ApiError> {
     let video = Authorized::<Watch>::of(&app, &caller, video_id).await?.video.value;
     video.loan_to(collection.id).ok_or_else(loans::not_lent)?;
+    if patch.allow_download.is_some() {
+        Authorized::<Manage>::of(&app, &caller, video_id).await?;
+    }
     if let Some(from) = patch.available_from {
         loans::schedule(&app, &caller, video_id, collection.id, from).await?;
+    }
+    if let Some(is_allowed) = patch.allow_download {
+        loans::allow_download(&app, &caller, video_id, collection.id, is_allowed).await?;
     }
     let Authorized { video, collections, .. } = Authorized::<Watch>::of(&app, &caller, video_id).await?;
     view_through(&app, &caller, &video.value, &collections, Some(collection.id)).await.map(Json)
@@ -104,9 +110,9 @@ pub(super) async fn copy(
     new: Result<Json<NewCopy>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
     require_creating(&caller)?;
-    let (title, language) = (new?.0.title, language(&headers));
+    let language = language(&headers);
     let (copy, not_lent) =
-        Box::pin(collections::copy::copy(&app, &caller, &collection, title, language.clone())).await?;
+        Box::pin(collections::copy::copy(&app, &caller, &collection, new?.0, language.clone())).await?;
     let location = collection::route::COLLECTION.replace("{id}", &copy.id.to_string());
     let collection = details(&app, &caller, &copy, language).await?.0;
     Ok((StatusCode::CREATED, [(LOCATION, location)], Json(CopiedCollection { collection, not_lent })))

@@ -6,9 +6,9 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use http::StatusCode;
-use triton_accounts::Unaudited;
+use triton_accounts::{Identity, Unaudited};
 use triton_api::{
-    CollectionId, VideoId,
+    CollectionId, UserId, VideoId,
     rest::{
         editing::VersionQuery,
         mail::{self, Reminded},
@@ -29,13 +29,15 @@ use crate::{
         videos::routes::video_list::page_limit,
     },
     messages::mail::reminders,
-    teaching::statistics::attendance,
+    teaching::statistics::attendance::{self, Lesson, own_progress},
 };
 
 /// Report what you have played, for the attendance of a collection.
 ///
 /// Take the path from the video's `attendance`, and send this only after you have told the person. Without `collection`, the
 /// report is for the video's home. It does not count for the statistics, and `begins_view` is ignored.
+///
+/// A report may come late or twice. Name its `generation`, so that it counts for the file that was played.
 #[utoipa::path(
     post, path = route::ATTEND, tag = "videos", operation_id = "reportAttendance", params(("id" = VideoId, Path, description = "The id of the video."), VersionQuery, ShowQuery),
     request_body = PlayReport,
@@ -54,8 +56,7 @@ pub(super) async fn attend(
     version: Result<Query<VersionQuery>, ApiError>,
     report: Result<Json<PlayReport>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
-    let refusal = || caller.refusal("Only people with an account can attend. An API token needs the scope `read`.");
-    let person = caller.user_id().and(caller.viewer_id()).ok_or_else(refusal)?;
+    let person = require_attendee(&caller)?;
     let collection = recording_collection(&caller, &video.value, &collections, query?.0.collection);
     attendance::record(&app, person, &video.value, collection, &report?.0, version?.0.generation)?;
     Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
@@ -108,6 +109,7 @@ pub(super) async fn remind(
 /// Download the people who have watched the videos of a collection.
 ///
 /// The table has a column for each of the first 500 videos, with the share that each person has played, in per cent.
+/// A video that has had several files gets a further column at the end, with the version that each person has watched.
 #[utoipa::path(
     get, path = route::ATTENDANCE_CSV, tag = "collections", operation_id = "downloadAttendance", params(("id" = CollectionId, Path, description = "The id of the collection."), CsvQuery, EverybodyQuery),
     responses(
@@ -125,7 +127,7 @@ pub(super) async fn list_as_csv(
     let attendees = attendance::attendees(&app, &collection, &videos).await?;
     let mut columns = Vec::new();
     for id in videos.into_iter().take(attendance::VIDEOS_MAX) {
-        columns.extend(app.store.video(id).await?.map(|video| (id, video.value.title)));
+        columns.extend(app.store.video(id).await?.map(|video| Lesson::of(&video.value).video));
     }
     let missing =
         if everybody { attendance::not_begun(&app, &caller, &collection, &attendees).await? } else { Vec::new() };
@@ -136,4 +138,9 @@ pub(super) async fn list_as_csv(
         Table::of_attendance(attendees, &columns)
     };
     table.into_download(&collection.title, separator)
+}
+
+pub(super) fn require_attendee(caller: &Identity) -> Result<UserId, ApiError> {
+    let refusal = || caller.refusal("Only people with an account can attend. An API token needs the scope `read`.");
+    own_progress::attendee(caller).ok_or_else(refusal)
 }

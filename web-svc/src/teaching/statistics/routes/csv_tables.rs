@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use triton_accounts::text_cell;
 use triton_api::{
     VideoId,
-    rest::statistics::{Attendee, MissingPerson, Separator, Statistics, StatisticsTable},
+    rest::statistics::{AssignedVideo, AttendedVideo, Attendee, MissingPerson, Separator, Statistics, StatisticsTable},
 };
 use triton_http::ApiError;
 
@@ -59,11 +59,11 @@ impl<'a> Table<'a> {
         }
     }
 
-    /// `videos` are the ids and the titles of the columns.
-    pub(super) fn of_attendance(people: impl Iterator<Item = Attendee> + 'a, videos: &'a [(VideoId, String)]) -> Self {
-        let rows = people.map(|person| person_cells(&person).into_iter().chain(shares(&person, videos)).collect());
+    pub(super) fn of_attendance(people: impl Iterator<Item = Attendee> + 'a, videos: &'a [AssignedVideo]) -> Self {
+        let rows =
+            people.map(|person| person_cells(&person).into_iter().chain(video_cells(&person.videos, videos)).collect());
         let mut table = Self::new("attendance", &PERSON_HEADINGS, rows);
-        table.headings.extend(videos.iter().map(|(_, title)| text(title)));
+        table.headings.extend(video_headings(videos));
         table
     }
 
@@ -71,13 +71,13 @@ impl<'a> Table<'a> {
     pub(super) fn of_everybody(
         missing: Vec<MissingPerson>,
         people: impl Iterator<Item = Attendee> + 'a,
-        videos: &'a [(VideoId, String)],
+        videos: &'a [AssignedVideo],
         due_at: Option<Timestamp>,
     ) -> Self {
         let missing = missing.into_iter().map(|person| {
             let mut row = vec![text(&person.name), text(&person.display_name)];
             row.extend(["", "0", "not begun", ""].map(str::to_owned));
-            row.resize(row.len() + videos.len(), String::new());
+            row.extend(video_cells(&[], videos));
             row
         });
         let begun = people.map(move |person| {
@@ -87,11 +87,11 @@ impl<'a> Table<'a> {
                 _ => "begun",
             };
             let end = [status.to_owned(), person.finished_at.map(|time| time.to_string()).unwrap_or_default()];
-            person_cells(&person).into_iter().chain(end).chain(shares(&person, videos)).collect::<Vec<_>>()
+            person_cells(&person).into_iter().chain(end).chain(video_cells(&person.videos, videos)).collect::<Vec<_>>()
         });
         let mut table = Self::new("attendance", &PERSON_HEADINGS, missing.chain(begun));
         table.headings.extend(["Status", "Finished at"].map(str::to_owned));
-        table.headings.extend(videos.iter().map(|(_, title)| text(title)));
+        table.headings.extend(video_headings(videos));
         table
     }
 
@@ -124,9 +124,26 @@ fn person_cells(person: &Attendee) -> [String; 4] {
     [text(&person.name), text(&person.display_name), person.last_date.to_string(), person.finished.to_string()]
 }
 
-fn shares(person: &Attendee, videos: &[(VideoId, String)]) -> Vec<String> {
-    let begun: HashMap<VideoId, u8> = person.videos.iter().map(|video| (video.id, video.percent)).collect();
-    videos.iter().map(|(id, _)| begun.get(id).map(u8::to_string).unwrap_or_default()).collect()
+/// The columns of the versions come last, so that a new file moves no other column.
+fn video_headings(videos: &[AssignedVideo]) -> impl Iterator<Item = String> {
+    let of_version =
+        |video: &AssignedVideo| Some(format!("{}: version watched (now {})", video.title, video.current_version?));
+    videos
+        .iter()
+        .map(|video| video.title.clone())
+        .chain(videos.iter().filter_map(of_version))
+        .map(|heading| text(&heading))
+}
+
+/// The cells below [`video_headings`].
+fn video_cells(begun: &[AttendedVideo], videos: &[AssignedVideo]) -> Vec<String> {
+    let begun: HashMap<VideoId, &AttendedVideo> = begun.iter().map(|video| (video.id, video)).collect();
+    let shares = videos.iter().map(|video| begun.get(&video.id).map(|watched| watched.percent.to_string()));
+    let versions = videos.iter().filter(|video| video.current_version.is_some()).map(|video| {
+        let watched = begun.get(&video.id)?;
+        watched.version.or(watched.outdated_version).map(|version| version.to_string())
+    });
+    shares.chain(versions).map(Option::unwrap_or_default).collect()
 }
 
 /// A cell that stays text. A spreadsheet that expects another separator ignores the quotes and splits the cell, so its parts

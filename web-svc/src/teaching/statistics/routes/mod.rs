@@ -4,6 +4,7 @@ mod attendance_routes;
 mod csv_tables;
 mod figure_routes;
 mod played_route;
+mod progress_routes;
 
 use std::collections::HashSet;
 
@@ -22,7 +23,8 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(figure_routes::of_video_as_csv))
         .routes(routes!(figure_routes::of_collection))
         .routes(routes!(figure_routes::of_collection_as_csv))
-        .routes(routes!(attendance_routes::attend))
+        .routes(routes!(attendance_routes::attend, progress_routes::of_video))
+        .routes(routes!(progress_routes::of_collection))
         .routes(routes!(attendance_routes::list))
         .routes(routes!(attendance_routes::list_as_csv))
         .routes(routes!(attendance_routes::remind))

@@ -3,15 +3,18 @@
 //! Attendance has its own route, which the page calls only from the note that tells the viewer. A new record requires
 //! that the collection and the person are unchanged, so a late batch cannot outlive their deletion.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+mod attendance_record;
+pub(crate) mod own_progress;
 
-use jiff::{Timestamp, civil::Date};
-use serde::{Deserialize, Serialize};
+use std::collections::{HashMap, HashSet};
+
+use jiff::Timestamp;
 use triton_accounts::Identity;
 use triton_api::{
-    CollectionId, Generation, ProblemType, RecordKind, UnknownFields, UserId, VideoId, clock,
+    CollectionId, Generation, ProblemType, RecordKind, UserId, VideoId, clock,
     rest::statistics::{
-        AttendancePage, AttendanceQuery, AttendedVideo, Attendee, FINISHED_PERCENT, MissingPerson, PlayReport,
+        AssignedVideo, AttendancePage, AttendanceQuery, Attendee, Completion, FINISHED_PERCENT, MissingPerson,
+        PlayReport,
     },
 };
 use triton_http::ApiError;
@@ -21,7 +24,9 @@ use triton_metadata::{
 };
 use triton_records::{CollectionRecord, RecordKey, VideoRecord, audience};
 
-use super::{Played, middle_ms, today};
+pub(crate) use self::attendance_record::AttendanceRecord;
+use self::attendance_record::Edition;
+use super::{Played, middle_ms};
 use crate::{app::App, library::collections::expected};
 
 /// The number of videos in one record.
@@ -33,79 +38,25 @@ const RECORDS_PER_CHANGE: usize = 100;
 /// The number of partly read lists that stay in memory.
 const OPEN_LISTS_MAX: usize = 8;
 
-/// The parts of a collection's videos that one person has played.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct AttendanceRecord {
-    /// The version of this shape.
-    v: u32,
-    /// The collection's `attendance_since`. So a record that outlives a pause of the recording is never shown.
-    since: Timestamp,
-    last_date: Date,
-    /// One bit for each part whose middle was played. The parts divide the video as it was then, so a person who has finished
-    /// it stays finished after cuts and with a new file.
-    parts: BTreeMap<VideoId, u64>,
-    /// The second at which each video was finished. Older versions do not note it.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    finished: BTreeMap<VideoId, i64>,
-    /// Fields of newer versions.
-    #[serde(flatten)]
-    rest: UnknownFields,
+/// The facts about a video that attendance needs.
+pub(crate) struct Lesson {
+    pub(crate) video: AssignedVideo,
+    edition: Edition,
+    duration_ms: u64,
 }
 
-impl AttendanceRecord {
-    /// Returns true if the collection has recorded without a pause since this record was made.
-    pub(super) fn belongs_to(&self, collection: &CollectionRecord) -> bool {
-        collection.attendance_since == Some(self.since)
-    }
-
-    /// Adds later reports.
-    pub(crate) fn add(&mut self, later: &Self) {
-        if later.since != self.since {
-            self.clone_from(later);
-        }
-        self.last_date = self.last_date.max(later.last_date);
-        for (video, parts) in &later.parts {
-            if self.parts.len() < VIDEOS_MAX || self.parts.contains_key(video) {
-                let played = self.parts.entry(*video).or_default();
-                let was_finished = is_finished(*played);
-                *played |= parts;
-                if !was_finished && is_finished(*played) {
-                    let second = later.finished.get(video).copied().unwrap_or_else(|| clock::now().as_second());
-                    self.finished.insert(*video, second);
-                }
-            }
+impl Lesson {
+    pub(crate) fn of(video: &VideoRecord) -> Self {
+        let current_version = video.has_several_versions().then(|| video.file_number().version);
+        Self {
+            video: AssignedVideo { id: video.id, title: video.title.clone(), current_version },
+            edition: Edition::of(video),
+            duration_ms: video.published.as_ref().map_or(0, |published| published.duration_ms),
         }
     }
 
-    pub(super) fn videos(&self) -> Vec<VideoId> {
-        self.parts.keys().copied().collect()
-    }
-
-    pub(super) fn keep_videos(&mut self, kept: &HashSet<VideoId>) {
-        self.parts.retain(|video, _| kept.contains(video));
-        self.finished.retain(|video, _| kept.contains(video));
-    }
-
-    /// Returns true if the record is not larger than those that this version writes.
-    pub(crate) fn is_within_limits(&self) -> bool {
-        self.parts.len().max(self.finished.len()) <= VIDEOS_MAX
-    }
-
-    fn has_finished(&self, videos: &[VideoId]) -> bool {
-        !videos.is_empty() && videos.iter().all(|video| self.parts.get(video).is_some_and(|parts| is_finished(*parts)))
-    }
-
-    /// The time at which the last of these videos was finished. A video without a time was finished before the others.
-    fn finished_at(&self, videos: &[VideoId]) -> Option<Timestamp> {
-        Timestamp::from_second(*videos.iter().filter_map(|video| self.finished.get(video)).max()?).ok()
-    }
-
-    /// The begun videos that have a place in the collection, in this order.
-    fn attended(&self, places: &HashMap<VideoId, usize>) -> Vec<AttendedVideo> {
-        let present = self.parts.iter().filter(|(id, _)| places.contains_key(id));
-        let mut videos: Vec<_> = present.map(|(&id, &parts)| AttendedVideo { id, percent: percent(parts) }).collect();
-        videos.sort_by_key(|video| places.get(&video.id));
-        videos
+    fn editions(lessons: &[Self]) -> Vec<Edition> {
+        lessons.iter().map(|lesson| lesson.edition).collect()
     }
 }
 
@@ -128,10 +79,6 @@ pub(super) fn first_gap_ms(parts: u64, duration_ms: u64) -> Option<u64> {
     (part < PARTS as u64).then(|| duration_ms.saturating_mul(part) / PARTS as u64)
 }
 
-fn is_finished(parts: u64) -> bool {
-    percent(parts) >= FINISHED_PERCENT
-}
-
 /// Records a report of a person who may watch the video.
 pub(crate) fn record(
     app: &App,
@@ -144,12 +91,10 @@ pub(crate) fn record(
     let Some((collection, since)) = collection.and_then(|one| Some((one.id, one.attendance_since?))) else {
         return Err(ApiError::new(ProblemType::Conflict, "No collection records who watches this video."));
     };
-    let played = Played::checked(video, report, generation)?;
+    let played = Played::as_seen(video, report, generation)?;
     app.reports.pending.check_room()?;
-    let bits = parts_of(&played);
-    let finished = is_finished(bits).then(|| (video.id, clock::now().as_second())).into_iter().collect();
-    let parts = [(video.id, bits)].into();
-    let record = AttendanceRecord { v: 1, since, last_date: today(), parts, finished, rest: UnknownFields::new() };
+    let file = generation.map_or(video.file_number(), |generation| video.file_number_of(generation));
+    let record = AttendanceRecord::of_report(since, video.id, file, parts_of(&played));
     app.reports.pending.add_attendance(collection, person, record);
     Ok(())
 }
@@ -190,6 +135,8 @@ pub(crate) async fn page(
     } else {
         None
     };
+    let assigned =
+        if cursor.is_none() { Some(assigned_among(app, collection.id, &list.request.2).await?) } else { None };
     let mut people = list.people.iter();
     if let Some(last) = cursor.map(|cursor| cursor.parse::<UserId>().ok()) {
         let invalid = "The cursor is invalid for this list. Start again without a cursor.";
@@ -202,7 +149,7 @@ pub(crate) async fn page(
         open_lists.insert(0, list);
         open_lists.truncate(OPEN_LISTS_MAX);
     }
-    Ok(AttendancePage { items, next_cursor, not_begun })
+    Ok(AttendancePage { items, next_cursor, not_begun, assigned })
 }
 
 /// The people of the audience who are not among the attendees. Without a recording, nobody can be called missing.
@@ -225,21 +172,26 @@ pub(crate) async fn attendees(
     collection: &CollectionRecord,
     videos: &[VideoId],
 ) -> Result<Vec<(UserId, Attendee)>, StoreError> {
-    let places: HashMap<VideoId, usize> = videos.iter().copied().zip(0..).collect();
-    let mut playable = Vec::new();
+    let assigned = Lesson::editions(&assigned(app, collection.id).await?);
+    let mut editions: HashMap<VideoId, Edition> = assigned.iter().map(|edition| (edition.video, *edition)).collect();
     for id in videos {
-        let video = app.store.video(*id).await?.map(|video| video.value);
-        playable.extend(video.filter(|video| is_assigned(video, collection.id)).map(|video| video.id));
+        if !editions.contains_key(id) {
+            editions.extend(app.store.video(*id).await?.map(|video| (*id, Edition::of(&video.value))));
+        }
     }
+    let places: HashMap<VideoId, usize> = videos.iter().copied().zip(0..).collect();
     let mut attendees = Vec::new();
     for (key, Stored { value: record, .. }) in records_of(app, collection.id).await? {
-        let videos = record.attended(&places);
+        let mut begun = record.videos();
+        begun.retain(|id| places.contains_key(id));
+        begun.sort_by_key(|id| places.get(id));
+        let shares = begun.iter().filter_map(|id| editions.get(id)).map(|edition| record.attended(*edition));
+        let videos: Vec<_> = shares.filter(|video| video.version.or(video.outdated_version).is_some()).collect();
         let is_shown = record.belongs_to(collection) && !videos.is_empty();
         let Some((_, person)) = key.attendee().filter(|_| is_shown) else { continue };
         let Some(user) = app.accounts.user(person).await? else { continue };
         let finished = videos.iter().filter(|video| video.percent >= FINISHED_PERCENT).count();
-        let finished_all = record.has_finished(&playable);
-        let finished_at = if finished_all { record.finished_at(&playable) } else { None };
+        let Completion { finished_all, finished_at, .. } = record.completion(&assigned);
         let (name, display_name, last_date) = (user.name, user.display_name, record.last_date);
         let attendee = Attendee { name, display_name, last_date, finished, finished_at, finished_all, videos };
         attendees.push((person, attendee));
@@ -248,10 +200,30 @@ pub(crate) async fn attendees(
     Ok(attendees)
 }
 
+/// The videos that people have to finish. They are the same for every caller, so learners and managers get the same figures.
+async fn assigned(app: &App, collection: CollectionId) -> Result<Vec<Lesson>, StoreError> {
+    let mut ids = app.store.videos_at_home_in(collection).await?;
+    ids.extend(app.store.videos_lent_to(collection).await?);
+    ids.sort_unstable();
+    ids.dedup();
+    let mut lessons = Vec::new();
+    for id in ids {
+        let video = app.store.video(id).await?.filter(|video| is_assigned(&video.value, collection));
+        lessons.extend(video.map(|video| Lesson::of(&video.value)));
+    }
+    Ok(lessons)
+}
+
+/// The assigned ones of these videos, in their order.
+async fn assigned_among(app: &App, id: CollectionId, videos: &[VideoId]) -> Result<Vec<AssignedVideo>, StoreError> {
+    let mut all: HashMap<_, _> = assigned(app, id).await?.into_iter().map(|one| (one.video.id, one.video)).collect();
+    Ok(videos.iter().filter_map(|video| all.remove(video)).collect())
+}
+
 /// Returns true if the audience of a collection can watch the video, or could until its end.
 fn is_assigned(video: &VideoRecord, collection: CollectionId) -> bool {
     let has_begun = audience::of_viewers(video, collection).is_some_and(|one| one.times().has_begun(clock::now()));
-    has_begun && video.published.is_some()
+    has_begun && video.published.is_some() && video.deleted_at.is_none()
 }
 
 /// Deletes the records of a collection that has stopped recording, or was deleted. The sweeper finishes this after a failure.

@@ -1,0 +1,218 @@
+//! The record of one person in one collection, and the rule of what counts as finished. It performs no I/O.
+
+use std::collections::{BTreeMap, HashSet};
+
+use jiff::{Timestamp, civil::Date};
+use serde::{Deserialize, Serialize};
+use triton_api::{
+    UnknownFields, VideoId, clock,
+    rest::statistics::{AttendedVideo, Completion, FINISHED_PERCENT},
+};
+use triton_records::{CollectionRecord, FileNumber, VideoRecord};
+
+use super::{VIDEOS_MAX, percent};
+use crate::teaching::statistics::today;
+
+/// The parts of a collection's videos that one person has played.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct AttendanceRecord {
+    /// The version of this shape.
+    v: u32,
+    /// The collection's `attendance_since`. So a record that outlives a pause of the recording is never shown.
+    since: Timestamp,
+    pub(super) last_date: Date,
+    /// One bit for each part whose middle was played. The parts divide the video as it was then, so a person who has finished
+    /// it stays finished after cuts, and with a new file of the same edition.
+    parts: BTreeMap<Edition, u64>,
+    /// The second at which each edition was finished. Older releases do not note it.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    finished: BTreeMap<Edition, i64>,
+    /// The latest file that was played until then, unless it is the first of its edition.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    versions: BTreeMap<Edition, u32>,
+    /// Fields of newer versions.
+    #[serde(flatten)]
+    rest: UnknownFields,
+}
+
+/// The files of a video that count as the same lesson. Each edition has its own entry, so reports may arrive in any order.
+///
+/// The first one is stored as the id of the video, and later ones as `ID@NUMBER`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(into = "String", try_from = "String")]
+pub(super) struct Edition {
+    pub(super) video: VideoId,
+    number: u32,
+}
+
+impl AttendanceRecord {
+    pub(super) fn empty(since: Timestamp) -> Self {
+        Self {
+            v: 1,
+            since,
+            last_date: today(),
+            parts: BTreeMap::new(),
+            finished: BTreeMap::new(),
+            versions: BTreeMap::new(),
+            rest: UnknownFields::new(),
+        }
+    }
+
+    pub(super) fn of_report(since: Timestamp, video: VideoId, file: FileNumber, parts: u64) -> Self {
+        let mut record = Self::empty(since);
+        record.add_parts(Edition { video, number: file.edition }, parts, file.version, None);
+        record
+    }
+
+    /// Returns true if the collection has recorded without a pause since this record was made.
+    pub(crate) fn belongs_to(&self, collection: &CollectionRecord) -> bool {
+        collection.attendance_since == Some(self.since)
+    }
+
+    /// Adds later reports. Adding them twice changes nothing.
+    pub(crate) fn add(&mut self, later: &Self) {
+        if later.since != self.since {
+            self.clone_from(later);
+        }
+        self.last_date = self.last_date.max(later.last_date);
+        for (edition, parts) in &later.parts {
+            self.add_parts(*edition, *parts, later.version(*edition), later.finished.get(edition).copied());
+        }
+    }
+
+    pub(crate) fn videos(&self) -> Vec<VideoId> {
+        let mut videos: Vec<_> = self.parts.keys().map(|edition| edition.video).collect();
+        videos.dedup();
+        videos
+    }
+
+    pub(crate) fn keep_videos(&mut self, kept: &HashSet<VideoId>) {
+        self.retain(&|edition| kept.contains(&edition.video));
+    }
+
+    /// Returns true if the record is not larger than those that this version writes.
+    pub(crate) fn is_within_limits(&self) -> bool {
+        self.parts.len().max(self.finished.len()).max(self.versions.len()) <= VIDEOS_MAX
+    }
+
+    pub(super) fn parts(&self, edition: Edition) -> u64 {
+        self.parts.get(&edition).copied().unwrap_or(0)
+    }
+
+    pub(super) fn has_finished(&self, edition: Edition) -> bool {
+        percent(self.parts(edition)) >= FINISHED_PERCENT
+    }
+
+    /// A video without a time was finished before the others.
+    pub(super) fn completion(&self, assigned: &[Edition]) -> Completion {
+        let finished = assigned.iter().filter(|edition| self.has_finished(**edition)).count();
+        let finished_all = finished > 0 && finished == assigned.len();
+        let seconds = assigned.iter().filter_map(|edition| self.finished.get(edition));
+        let last = if finished_all { seconds.max() } else { None };
+        let finished_at = last.and_then(|second| Timestamp::from_second(*second).ok());
+        Completion { finished, total: assigned.len(), finished_all, finished_at }
+    }
+
+    /// The share of a video while this edition plays.
+    pub(super) fn attended(&self, edition: Edition) -> AttendedVideo {
+        let of_video = self.parts.range(Edition { number: 0, ..edition }..=Edition { number: u32::MAX, ..edition });
+        let outdated = of_video.map(|(other, _)| *other).rfind(|other| *other != edition && self.has_finished(*other));
+        AttendedVideo {
+            id: edition.video,
+            percent: percent(self.parts(edition)),
+            version: self.parts.contains_key(&edition).then(|| self.version(edition)),
+            outdated_version: outdated.map(|other| self.version(other)),
+        }
+    }
+
+    fn version(&self, edition: Edition) -> u32 {
+        self.versions.get(&edition).copied().unwrap_or(edition.number)
+    }
+
+    fn add_parts(&mut self, edition: Edition, parts: u64, version: u32, finished_second: Option<i64>) {
+        if !self.make_room(edition) {
+            return;
+        }
+        let was_finished = self.has_finished(edition);
+        *self.parts.entry(edition).or_default() |= parts;
+        if was_finished {
+            return;
+        }
+        if version > self.version(edition) {
+            self.versions.insert(edition, version);
+        }
+        if self.has_finished(edition) {
+            self.finished.insert(edition, finished_second.unwrap_or_else(|| clock::now().as_second()));
+        }
+    }
+
+    /// Returns true if the edition fits. A full record keeps only the latest edition of each video.
+    fn make_room(&mut self, edition: Edition) -> bool {
+        if self.parts.len() < VIDEOS_MAX || self.parts.contains_key(&edition) {
+            return true;
+        }
+        let mut latest: BTreeMap<_, _> = self.parts.keys().map(|known| (known.video, known.number)).collect();
+        latest.entry(edition.video).and_modify(|number| *number = edition.number.max(*number));
+        self.retain(&|known| latest.get(&known.video) == Some(&known.number));
+        self.parts.len() < VIDEOS_MAX
+    }
+
+    fn retain(&mut self, is_kept: &dyn Fn(&Edition) -> bool) {
+        self.parts.retain(|edition, _| is_kept(edition));
+        self.finished.retain(|edition, _| is_kept(edition));
+        self.versions.retain(|edition, _| is_kept(edition));
+    }
+}
+
+impl Edition {
+    /// The edition that plays.
+    pub(super) fn of(video: &VideoRecord) -> Self {
+        Self { video: video.id, number: video.file_number().edition }
+    }
+}
+
+impl From<Edition> for String {
+    fn from(Edition { video, number }: Edition) -> Self {
+        if number == FileNumber::FIRST.edition { video.to_string() } else { format!("{video}@{number}") }
+    }
+}
+
+impl TryFrom<String> for Edition {
+    type Error = &'static str;
+
+    fn try_from(text: String) -> Result<Self, Self::Error> {
+        let (video, number) = text.split_once('@').unwrap_or((&text, "1"));
+        let parsed = video.parse().ok().zip(number.parse().ok());
+        parsed.map(|(video, number)| Self { video, number }).ok_or("not an edition of a video")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ALL_PARTS: u64 = (1 << 50) - 1;
+
+    fn report(video: VideoId, version: u32, edition: u32) -> AttendanceRecord {
+        AttendanceRecord::of_report(Timestamp::UNIX_EPOCH, video, FileNumber { version, edition }, ALL_PARTS)
+    }
+
+    #[test]
+    fn first_edition_keeps_the_form_that_older_releases_read() {
+        let video = VideoId::generate();
+        assert_eq!(serde_json::json!(report(video, 2, 1))["parts"][video.to_string()], ALL_PARTS);
+    }
+
+    #[test]
+    fn full_record_takes_a_new_edition_and_keeps_it_after_a_late_report() {
+        let video = VideoId::generate();
+        let mut record = report(video, 1, 1);
+        for _ in 1..VIDEOS_MAX {
+            record.add(&report(VideoId::generate(), 1, 1));
+        }
+        record.add(&report(video, 2, 2));
+        record.add(&report(video, 1, 1));
+        assert!(record.has_finished(Edition { video, number: 2 }));
+        assert!(record.is_within_limits());
+    }
+}
