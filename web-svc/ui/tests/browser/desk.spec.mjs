@@ -157,6 +157,10 @@ test('hand-ins get feedback one by one, and play by themselves only after their 
     await page.getByRole('link', { name: 'Next', exact: true }).click();
     await expect(page.getByText('Hand-in 2 of 2')).toBeVisible();
     await expect(page.getByRole('textbox', { name: /feedback/i }), 'the field is beside the video').toBeInViewport();
+    const panel = page.getByRole('main').getByRole('complementary');
+    await expect(panel.getByRole('heading', { name: 'Handed in by “Cem”' })).toBeInViewport({ ratio: 1 });
+    await expect(panel.getByRole('link', { name: 'Previous' })).toBeInViewport({ ratio: 1 });
+    await expect(button(page, 'Show it to the others')).not.toHaveClass(/primary/);
   });
 
   await test.step('unsent feedback is not lost on the way back', async () => {

@@ -19,11 +19,18 @@ export async function scheduleLoan(id: string, video_id: string, available_from:
   await api.PATCH('/api/v1/collections/{id}/videos/{video_id}', { params: { path: { id, video_id } }, body: { available_from } });
 }
 
+/** For the people who manage both the video and the collection. */
+export async function allowLentDownload(id: string, video_id: string, allow_download: boolean): Promise<void> {
+  await api.PATCH('/api/v1/collections/{id}/videos/{video_id}', { params: { path: { id, video_id } }, body: { allow_download } });
+}
+
 /** For the people who manage the video. Editors of the collection use `removeEntry`. */
 export async function endLoan(id: string, collection_id: string): Promise<void> {
   await api.DELETE('/api/v1/videos/{id}/loans/{collection_id}', { params: { path: { id, collection_id } } });
 }
 
-export function copyCollection(id: string, title: string): Promise<CopiedCollection> {
-  return bodyOf(api.POST('/api/v1/collections/{id}/copy', { params: { path: { id } }, body: { title } }));
+export function copyCollection(id: string, title: string, allowsDownload: boolean): Promise<CopiedCollection> {
+  // An older web service refuses the field.
+  const body = { title, allow_download: allowsDownload || undefined };
+  return bodyOf(api.POST('/api/v1/collections/{id}/copy', { params: { path: { id } }, body }));
 }

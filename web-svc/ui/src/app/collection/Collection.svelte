@@ -13,7 +13,8 @@
   import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import { pageTitle } from '../../components/branding/site.svelte';
-  import PeopleTab from '../../library/statistics/attendance/PeopleTab.svelte';
+  import Attendance from '../../library/statistics/attendance/Attendance.svelte';
+  import Confirmation from '../../library/statistics/progress/Confirmation.svelte';
   import { uploadStatus } from '../../video/transfer/upload-status.svelte';
   import LoanStart from '../../library/collections/loans/LoanStart.svelte';
   import CollectionHead from './CollectionHead.svelte';
@@ -27,9 +28,11 @@
     q?: string;
     /** Opens the share dialog. */
     share?: boolean;
+    /** Shows the page to print, if the person has finished the collection. */
+    confirmation?: boolean;
     tab?: DeskTab;
   }
-  const { id, q = '', share = false, tab }: Props = $props();
+  const { id, q = '', share = false, confirmation = false, tab }: Props = $props();
 
   // App.svelte creates the page anew for each collection.
   const key = untrack(() => id);
@@ -73,6 +76,8 @@
 {:else if !collection || !videos}
   <div class="skeleton thumb waiting"></div>
   <ul class="grid" aria-busy="true"><SkeletonCards count={8} /></ul>
+{:else if confirmation && page.progress?.completion.finished_all}
+  <Confirmation {collection} progress={page.progress} />
 {:else}
   <CollectionHead {collection} {title} {page} {share} />
   {#if page.error}<Notice error={page.error} />{/if}
@@ -87,7 +92,7 @@
   {:else if shownTab === 'questions' && page.questions}
     <QuestionList questions={page.questions} />
   {:else if shownTab === 'people'}
-    <PeopleTab {collection} />
+    <div class="people"><Attendance {collection} hasSwitch={false} /></div>
   {:else}
     <Lessons {collection} {videos} {page} {q} />
   {/if}
@@ -98,6 +103,11 @@
 {/if}
 
 <style>
+  .people {
+    max-width: 60rem;
+    overflow-wrap: anywhere;
+  }
+
   .waiting {
     max-width: 17rem;
     margin-bottom: var(--space-8);

@@ -43,6 +43,7 @@
   import UseAgain from '../../library/collections/loans/UseAgain.svelte';
   import { pins } from '../../library/collections/pins.svelte';
   import MissingRole from '../../library/collections/share/MissingRole.svelte';
+  import CourseProgress from '../../library/statistics/progress/CourseProgress.svelte';
   import DeleteQuestion from './DeleteQuestion.svelte';
   import DeskButtons from './DeskButtons.svelte';
   import { hasDesk, type OpenCollection } from '../../library/collections/open-collection.svelte';
@@ -62,6 +63,9 @@
 
   const { id, is_saved, can_manage } = $derived(collection);
   const first = $derived(page.videos?.items.find((video) => isPlayable(video) && !isWithheldHere(video)));
+  /** The desk has other buttons, so it keeps only one for playing. */
+  const playsFromMenu = $derived(hasDesk(collection) && page.resume !== null);
+  const hasFinished = $derived(page.progress?.completion.finished_all ?? false);
 
   const facts = $derived.by(() => {
     const { video_count, duration_ms, owner } = collection;
@@ -73,7 +77,7 @@
     const parts = [`${m.collections_count({ count })}${length}`];
     if (is_saved) parts.push(m.collections_saved_hint());
     else if (owner && !isMine) parts.push(m.collections_by({ name: owner }));
-    if (collection.due_at) parts.push(m.collections_due({ time: formatMoment(collection.due_at) }));
+    if (collection.due_at && (can_manage || !hasFinished)) parts.push(m.collections_due({ time: formatMoment(collection.due_at) }));
     // The editors read this in the sentence about the audience.
     const end = collection.available_until ?? '';
     if (!can_manage && isAhead(end)) parts.push(m.ends_until({ time: formatMoment(end) }));
@@ -84,6 +88,7 @@
     const { pinned, download, feed, can_own } = collection;
     const found: MenuEntry[] = [];
     const add = (label: string, icon: typeof Pin, onSelect: () => unknown) => found.push({ label, icon, onSelect });
+    if (first && playsFromMenu) add(m.collections_play_all(), Play, () => playAll(first.id));
     if (session.user && !is_saved && !launch.token) {
       add(pinned ? m.collections_unpin() : m.collections_pin(), pinned ? PinOff : Pin, () => orExplain(togglePin));
     }
@@ -128,6 +133,11 @@
     ShareCollection = code?.default ?? null;
   }
 
+  function playAll(video: string): void {
+    saveAutoplay(true, true);
+    navigation.go(watchPath(video, undefined, undefined, id));
+  }
+
   async function togglePin(): Promise<void> {
     const pinned = !collection.pinned;
     await pins.pin(id, pinned);
@@ -154,6 +164,7 @@
       {#if collection.course}<CourseMembers {id} course={collection.course} />{/if}
       <MissingRole {collection} />
     {/if}
+    {#if page.progress && (!can_manage || hasFinished)}<CourseProgress {id} progress={page.progress} />{/if}
     <div class="chips">
       {#if page.resume}
         {@const label = m.collections_continue_named({ title: page.resume.title })}
@@ -161,7 +172,7 @@
           <Icon icon={StepForward} />{m.collections_continue()}
         </a>
       {/if}
-      {#if first}
+      {#if first && !playsFromMenu}
         <a
           class={['button', { primary: !page.resume }]}
           href={watchPath(first.id, undefined, undefined, id)}

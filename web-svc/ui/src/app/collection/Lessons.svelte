@@ -16,6 +16,7 @@
   import { uploadStatus } from '../../video/transfer/upload-status.svelte';
   import FindField from '../../library/collections/FindField.svelte';
   import HiddenShortcuts from '../../library/collections/loans/HiddenShortcuts.svelte';
+  import ShareLabel from '../../library/statistics/progress/ShareLabel.svelte';
   import Arrange from './Arrange.svelte';
   import CollectionResults from './CollectionResults.svelte';
   import { entryActions } from '../../library/collections/entry-actions';
@@ -33,6 +34,7 @@
   const ARRIVALS_MS = 3_000;
 
   let isArranging = $state(false);
+  const shares = $derived(new Map(page.shares.map((share) => [share.video.id, share])));
 
   let wasSending = false;
   $effect(() => {
@@ -81,7 +83,12 @@
       <ul class="grid" aria-busy={videos.loading}>
         {#each videos.items as video (video.id)}
           {@const entries = videoEntries(video, page, entryActions(video, page))}
-          <VideoCard {video} {collection} position_ms={video.position_ms} level={2} {entries} />
+          {@const share = video.live ? undefined : shares.get(video.id)}
+          <!-- For a learner, the bar shows the share that counts. The position would look finished after a jump to the end. -->
+          {@const position_ms = share ? (video.duration_ms ?? 0) * (share.finished ? 1 : share.watched.percent / 100) : video.position_ms}
+          <VideoCard {video} {collection} {position_ms} level={2} {entries}>
+            {#if share}<ShareLabel {share} />{/if}
+          </VideoCard>
         {/each}
       </ul>
     {/if}

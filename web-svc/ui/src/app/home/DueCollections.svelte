@@ -1,11 +1,12 @@
 <!-- The collections whose videos are deleted soon. Then open assignments and collections that are due, the earliest first. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { listCollections, type Collection, type CollectionQuery, type ListedHandInLink } from '../../api/library/collections';
+  import { listAll, listCollections, type Collection, type CollectionQuery, type ListedHandInLink } from '../../api/library/collections';
   import { byDate } from '../../library/assignments/assignment-texts';
   import AssignmentCard from '../../library/assignments/AssignmentCard.svelte';
   import CollectionCard from '../../library/collections/CollectionCard.svelte';
   import NearDeletions from '../../library/collections/ends/NearDeletions.svelte';
+  import { followReports } from '../../library/statistics/progress/follow-reports';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import CardRow from '../../video/cards/CardRow.svelte';
@@ -20,22 +21,31 @@
   /** A collection that is planned for a year must leave room for the others. */
   const ASSIGNMENTS_EACH_MAX = 10;
 
-  let all: Due[] = $state.raw([]);
-
-  onMount(async () => {
-    const [toWatch, toHandIn] = await Promise.all([list({ due: true }), list({ hand_ins: true })]);
+  let toWatch = $state.raw<Collection[] | null>(null);
+  let toHandIn = $state.raw<Collection[] | null>(null);
+  const all = $derived.by(() => {
+    if (!toWatch || !toHandIn) return [];
     const found = [...toWatch.flatMap(dateOf), ...toHandIn.flatMap(assignmentsOf)];
-    all = found.sort((a, b) => Date.parse(a.time) - Date.parse(b.time));
+    return found.sort((a, b) => Date.parse(a.time) - Date.parse(b.time));
+  });
+
+  onMount(() => {
+    void list({ hand_ins: true }).then((found) => (toHandIn = found ?? []));
+    return followReports(async (signal) => {
+      if (toWatch?.every((collection) => !collection.completion)) return;
+      const found = await list({ due: true, completion: true });
+      if (!signal.aborted) toWatch = found ?? toWatch ?? [];
+    });
   });
 
   /** The home page is useful without them. An older web service ignores the filter. */
-  async function list(filter: CollectionQuery): Promise<Collection[]> {
-    const page = await listCollections({ ...filter, archived: false, limit: PAGE_SIZE }).catch(() => null);
-    return page?.items ?? [];
+  function list(filter: CollectionQuery): Promise<Collection[] | null> {
+    return listAll((cursor) => listCollections({ ...filter, cursor, archived: false, limit: PAGE_SIZE })).catch(() => null);
   }
 
   function dateOf(collection: Collection): Due[] {
-    return collection.due_at ? [{ time: collection.due_at, collection }] : [];
+    const isDone = collection.completion?.finished_all && !collection.can_manage;
+    return collection.due_at && !isDone ? [{ time: collection.due_at, collection }] : [];
   }
 
   function assignmentsOf(collection: Collection): Due[] {

@@ -2,7 +2,6 @@
   import { Inbox } from 'lucide';
   import { changeVideo } from '../../api/client';
   import { pendingEdit, type Video } from '../../api/video';
-  import HandInSteps from '../../library/assignments/HandInSteps.svelte';
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
@@ -22,9 +21,7 @@
   const mustWait = $derived(!isReleased && pendingEdit(video) !== null);
   const heading = $derived.by(() => {
     if (!video.hand_in) return m.watch_draft();
-    const { from: name, was_signed_in } = video.hand_in;
-    if (!name) return m.collections_handed_in();
-    return was_signed_in ? m.collections_handed_in_by({ name }) : m.collections_handed_in_typed({ name });
+    return isReleased ? m.desk_shown() : m.collections_unreleased();
   });
 
   async function toggle(): Promise<void> {
@@ -40,16 +37,14 @@
   <Icon icon={Inbox} />
   <div>
     <strong>{heading}</strong>
-    {#if video.hand_in?.assignment}<p>{video.hand_in.assignment}</p>{/if}
-    {#if !isReleased}<p>{m.collections_unreleased()}</p>{/if}
+    {#if !video.hand_in}<p>{m.collections_unreleased()}</p>{/if}
     {#if mustWait}<p>{m.collections_release_later()}</p>{/if}
   </div>
-  <button class={['button', { primary: !isReleased }]} type="button" disabled={mustWait} onclick={() => void attempt.run(toggle)}>
+  <button class={['button', { primary: !video.hand_in }]} type="button" disabled={mustWait} onclick={() => void attempt.run(toggle)}>
     {isReleased ? m.collections_unrelease() : m.collections_release()}
   </button>
 </div>
 {#if attempt.error}<Notice error={attempt.error} />{/if}
-{#if video.hand_in}<HandInSteps {video} />{/if}
 
 <style>
   .notice {

@@ -117,7 +117,14 @@
 {/snippet}
 
 <article>
-  {#if attendanceOf(video)}<div class="attendance"><AttendanceNote {video} {player} /></div>{/if}
+  {#if attendanceOf(video)}
+    <AttendanceNote {video} {player} />
+    <div class="share">
+      {#await player.hasData && import('../../library/statistics/progress/VideoShare.svelte').catch(() => null) then loaded}
+        {#if loaded}<loaded.default {video} {player} />{/if}
+      {/await}
+    </div>
+  {/if}
   <Clamp lines={3}><h1>{video.title || m.shell_untitled()}</h1></Clamp>
   <div class="about">
     <div class="facts">
@@ -207,8 +214,8 @@
     font-weight: 600;
   }
 
-  .attendance {
-    margin-bottom: var(--space-3);
+  .share {
+    min-height: 2.75rem;
   }
 
   .reasons,

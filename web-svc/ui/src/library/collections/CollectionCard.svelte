@@ -14,6 +14,7 @@
     level: 2 | 3;
   }
   const { collection, level }: Props = $props();
+  const completion = $derived(collection.can_manage ? null : collection.completion);
 </script>
 
 <li class="card">
@@ -26,7 +27,10 @@
   {#if isAhead(collection.available_until)}
     <p class="note muted">{m.ends_until({ time: formatDate(collection.available_until ?? '') })}</p>
   {/if}
-  {#if collection.due_at}<p class="note">{m.collections_due({ time: formatMoment(collection.due_at) })}</p>{/if}
+  {#if completion?.total}<p class={['note', { finished: completion.finished_all }]}>{m.progress_count(completion)}</p>{/if}
+  {#if collection.due_at && !completion?.finished_all}<p class="note">
+      {m.collections_due({ time: formatMoment(collection.due_at) })}
+    </p>{/if}
   <p class="card-meta">
     <CardAudience shared={collection} />
     <span class="count">{m.collections_count({ count: collection.video_count })}</span>
@@ -51,6 +55,11 @@
 
   .note {
     font-size: var(--text-s);
+  }
+
+  .finished {
+    color: var(--accent);
+    font-weight: 600;
   }
 
   .deletion {

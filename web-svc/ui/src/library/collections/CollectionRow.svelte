@@ -13,7 +13,7 @@
 
   onMount(async () => {
     // The home page is useful without them.
-    const page = await listCollections({ all: session.isAdmin, archived: false, limit: SHOWN_MAX }).catch(() => null);
+    const page = await listCollections({ all: session.isAdmin, archived: false, completion: true, limit: SHOWN_MAX }).catch(() => null);
     collections = page?.items ?? [];
   });
 </script>

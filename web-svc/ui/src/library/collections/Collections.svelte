@@ -27,7 +27,7 @@
   // The back button loads the list again, because people change a collection on its own page.
   const list = $derived.by(() => {
     if (!session.settled) return null;
-    const query = { q: q || undefined, mine, all, archived };
+    const query = { q: q || undefined, mine, all, archived, completion: true };
     return new PagedList<Collection>(
       (cursor, signal) => listCollections({ ...query, cursor }, signal),
       ({ id }) => id,

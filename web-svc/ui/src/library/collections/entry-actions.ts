@@ -1,6 +1,6 @@
 /** Actions on the videos of a collection, for its editors. */
 
-import { CalendarClock, Check, FolderOutput, Handshake, ListX } from 'lucide';
+import { CalendarClock, Check, Download, FolderOutput, Handshake, ListX } from 'lucide';
 import {
   changeAllVideos,
   changeVideos,
@@ -9,7 +9,7 @@ import {
   removeEntry,
   type Collection,
 } from '../../api/library/collections';
-import { lendVideos, scheduleLoan } from '../../api/library/loans';
+import { allowLentDownload, lendVideos, scheduleLoan } from '../../api/library/loans';
 import { explain } from '../../api/problem';
 import { isLentTo, pendingEdit, type Video } from '../../api/video';
 import { removeWithUndo, type CardList } from '../actions/video-actions';
@@ -37,6 +37,7 @@ export function entryActions(video: Video, page: OpenCollection, list: CardList 
   if (isLentTo(video, id) && can_manage) {
     const hint = video.can_manage ? undefined : m.loans_remove_final();
     entries.push({ label: m.loans_start(), icon: CalendarClock, onSelect: () => (page.scheduling = video) });
+    if (video.can_manage) entries.push(downloadEntry(video, id, page));
     entries.push({ label: m.loans_remove(), hint, icon: ListX, onSelect: () => void takeOut(video, id, page, list) });
   } else if (!isAtHome && (is_saved || can_manage)) {
     const label = is_saved ? m.collections_unsave() : m.collections_remove_shortcut();
@@ -74,6 +75,17 @@ export async function release(videos: Video[], page: OpenCollection): Promise<vo
   toaster.show(`${m.collections_released({ count: ready.length })} ${skipped}`.trim(), () => set(false));
 }
 
+function downloadEntry({ id, title, loan }: Video, collection: string, page: OpenCollection): MenuEntry {
+  const allows = !loan?.allow_download;
+  const toggle = async (): Promise<void> => {
+    await allowLentDownload(collection, id, allows);
+    await page.load();
+    toaster.show(allows ? m.loans_download_allowed({ title }) : m.loans_download_stopped({ title }));
+  };
+  const onSelect = () => void toggle().catch((error) => toaster.show(explain(error).what));
+  return { label: allows ? m.loans_download_on() : m.loans_download_off(), icon: Download, onSelect };
+}
+
 function takeOut(video: Video, id: string, page: OpenCollection, list: CardList): Promise<void> {
   const { title } = video;
   const [isAtHome, isLent] = [video.collection === id, isLentTo(video, id)];
@@ -86,6 +98,7 @@ function takeOut(video: Video, id: string, page: OpenCollection, list: CardList)
     if (isAtHome) await changeVideos([video.id], { collection: id });
     await (isLent ? lendVideos : placeVideos)(id, [video.id], follower);
     if (isLent && video.loan?.available_from) await scheduleLoan(id, video.id, video.loan.available_from);
+    if (isLent && video.loan?.allow_download) await allowLentDownload(id, video.id, true);
   };
   // An editor loses the right to manage somebody else's video when it leaves.
   const canUndo = isAtHome ? video.can_own && page.collection?.can_manage : !isLent || video.can_manage;

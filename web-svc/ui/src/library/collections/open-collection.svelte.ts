@@ -10,6 +10,7 @@ import {
   type HandInLink,
 } from '../../api/library/collections';
 import type { OpenQuestion } from '../../api/library/comments';
+import { api, bodyOf } from '../../api/operations';
 import { explain, RequestFailed, type Explanation } from '../../api/problem';
 import { isPlayable, type Video } from '../../api/video';
 import { positionSaved } from '../../api/library/watching';
@@ -20,6 +21,8 @@ import { VideoList } from '../../video/lists/video-list.svelte';
 import { session } from '../../api/session.svelte';
 import { isWithheldHere } from '../../video/audience/reach';
 import { isFinished } from '../../video/details/resume';
+import { followReports } from '../statistics/progress/follow-reports';
+import type { OwnProgress } from '../statistics/progress/shares';
 import { pins } from './pins.svelte';
 
 const PAGE_VIDEOS = 100;
@@ -38,8 +41,8 @@ export class OpenCollection implements CardList {
   /** Only the people who manage the collection get these two. */
   assignments: HandInLink[] = $state.raw([]);
   questions: PagedList<OpenQuestion> | null = $state.raw(null);
-  /** The video with which the person continues. */
-  resume: Video | null = $state.raw(null);
+  /** The person's own attendance. */
+  progress: OwnProgress | null = $state.raw(null);
   /** The lent video whose start somebody is changing. */
   scheduling: Video | null = $state.raw(null);
   /** The address names no collection that the person may open. */
@@ -47,7 +50,10 @@ export class OpenCollection implements CardList {
   error: Explanation | null = $state.raw(null);
 
   readonly #id: string | null;
+  #lastWatched: Video | null = $state.raw(null);
   #isOpen = false;
+  #takesAttendance = false;
+  #progressRequests = 0;
   #abort = new AbortController();
 
   /** Null stands for the person's saved videos. */
@@ -55,11 +61,26 @@ export class OpenCollection implements CardList {
     this.#id = id;
   }
 
+  /** The shares that count for a learner. Teachers are not expected to watch, so they get none. */
+  get shares(): OwnProgress['videos'] {
+    return this.collection?.can_manage ? [] : (this.progress?.videos ?? []);
+  }
+
+  /** The video with which the person continues. A learner continues with an unfinished one, even after skipping to its end. */
+  get resume(): Pick<Video, 'id' | 'title'> | null {
+    const shares = this.shares;
+    if (!shares.some(({ watched }) => watched.version ?? watched.outdated_version)) return this.#lastWatched;
+    const unfinished = shares.filter((share) => !share.finished).map((share) => share.video);
+    return unfinished.find(({ id }) => id === this.#lastWatched?.id) ?? unfinished[0] ?? null;
+  }
+
   /** Loads everything, or refreshes what the back button has brought back. Call the answer when the page goes. */
   open(): () => void {
     this.#isOpen = true;
     void positionSaved().then(() => this.load());
+    const stopFollowing = followReports(() => this.#loadProgress());
     return () => {
+      stopFollowing();
       this.#isOpen = false;
       this.scheduling = null;
       this.#abort.abort();
@@ -76,9 +97,10 @@ export class OpenCollection implements CardList {
     const { signal } = this.#abort;
     try {
       const collection = await (this.#id ? getCollection(this.#id, signal) : getSaved(signal));
-      await Promise.all([this.#loadVideos(collection, signal), this.#loadDesk(collection, signal)]);
+      this.#takesAttendance = collection.takes_attendance;
+      await Promise.all([this.#loadVideos(collection, signal), this.#loadProgress(), this.#loadDesk(collection, signal)]);
       this.show(collection);
-      this.resume = await this.#findResume(collection, signal);
+      this.#lastWatched = await this.#findResume(collection, signal);
     } catch (error) {
       if (isAborted(error)) return;
       this.gone = error instanceof RequestFailed && [400, 401, 404].includes(error.problem.status);
@@ -139,6 +161,18 @@ export class OpenCollection implements CardList {
     signal.throwIfAborted();
     this.videos?.close();
     this.videos = videos;
+  }
+
+  /** The page is useful without it, so the former figures stay after an error. */
+  async #loadProgress(): Promise<void> {
+    const number = ++this.#progressRequests;
+    if (!this.#id || !this.#takesAttendance || session.signedOut) {
+      this.progress = null;
+      return;
+    }
+    const asked = bodyOf(api.GET('/api/v1/collections/{id}/progress', { params: { path: { id: this.#id } } }));
+    const progress = await asked.catch(() => this.progress);
+    if (number === this.#progressRequests) this.progress = progress;
   }
 
   async #loadDesk(collection: Collection, signal: AbortSignal): Promise<void> {

@@ -17,6 +17,7 @@
   import FormerFiles from './FormerFiles.svelte';
   import { replacementRefusal } from './refusal';
   import { Replacement, replacements } from './replacement.svelte';
+  import WatchAgainQuestion from './WatchAgainQuestion.svelte';
 
   interface Props {
     video: Video;
@@ -31,12 +32,19 @@
   const refusal = $derived(replacementRefusal(video));
   const refusalId = $props.id();
   let chooser: HTMLInputElement | undefined = $state();
+  /** The file that waits for the answer about attendance. */
+  let chosen = $state.raw<File | null>(null);
 
   function choose({ currentTarget: field }: { currentTarget: HTMLInputElement }): void {
     const file = field.files?.[0];
-    if (file) void new Replacement(video.id, file).start(renewOpenVideo);
+    if (file && files.has_attendance) chosen = file;
+    else if (file) replace(file, false);
     // The same file can then be chosen again.
     field.value = '';
+  }
+
+  function replace(file: File, watchAgain: boolean): void {
+    void new Replacement(video.id, file).start(renewOpenVideo, watchAgain);
   }
 
   function cancelPending(): void {
@@ -58,6 +66,7 @@
     <span>
       <strong>{files.file_name}</strong>
       <span class="muted">{formatBytes(video.original_bytes)}{video.cuts && !video.cuts.pending ? ` · ${m.replace_is_cut()}` : ''}</span>
+      {#if files.has_attendance && files.version}<span class="muted">{m.progress_version({ version: files.version })}</span>{/if}
     </span>
     <a
       class="icon-button"
@@ -106,6 +115,8 @@
   <p class="muted">{m.replace_hint()}</p>
   <FormerFiles id={video.id} former={files.former} {isBusy} mayDelete={video.can_own} onChange={(changed) => watched.replace(changed)} />
 </section>
+
+{#if chosen}<WatchAgainQuestion file={chosen} onAnswer={replace} onClose={() => (chosen = null)} />{/if}
 
 <style>
   section {

@@ -29,7 +29,7 @@ export class Replacement {
   }
 
   /** `onSent` runs when the server has the whole file. */
-  async start(onSent: () => Promise<unknown>): Promise<void> {
+  async start(onSent: () => Promise<unknown>, watchAgain = false): Promise<void> {
     const { signal } = this.#ended;
     replacements.set(this.#videoId, this);
     signal.addEventListener('abort', keepScreenOn());
@@ -38,7 +38,8 @@ export class Replacement {
     // No page continues this upload, so its placeholder would stay among the person's videos for a day.
     addEventListener('pagehide', () => this.cancel(), { signal });
     try {
-      this.#uploadId = (await createUpload(this.file, { title: this.file.name, replaces: this.#videoId })).id;
+      const details = { title: this.file.name, replaces: this.#videoId, watch_again: watchAgain ? 'true' : '' };
+      this.#uploadId = (await createUpload(this.file, details)).id;
       if (signal.aborted) return this.#end();
       await this.#send(this.#uploadId);
     } catch (error) {

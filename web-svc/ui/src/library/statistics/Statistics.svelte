@@ -67,7 +67,7 @@
         </div>
       </div>
       <!-- A running record comes first, because the charts would push it out of sight. -->
-      {#if collection?.takes_attendance && session.hasAccount}<Attendance {collection} atHome={videos} />{/if}
+      {#if collection?.takes_attendance && session.hasAccount}<Attendance {collection} />{/if}
       {#if collection?.lent_count}<p class="muted">{m.statistics_lent({ count: collection.lent_count })}</p>{/if}
       {#if days.length === 0}
         {#if videos.length > 0 || !collection?.lent_count}
@@ -121,7 +121,7 @@
           </section>
         {/if}
       {/if}
-      {#if collection && !collection.takes_attendance && session.hasAccount}<Attendance {collection} atHome={videos} />{/if}
+      {#if collection && !collection.takes_attendance && session.hasAccount}<Attendance {collection} />{/if}
     </div>
   {/if}
 </Gate>

@@ -76,12 +76,9 @@ export function chaptersOf({ chapters, retention, retention_ms }: Statistics): C
   });
 }
 
-/** A person's progress in a course. Only the videos that its audience can play count. */
-export function progressOf(
-  played: { id: string; percent: number }[],
-  videos: { id: string; unavailable?: boolean }[],
-): { done: number; total: number } {
-  const available = new Set(videos.filter((video) => !video.unavailable).map(({ id }) => id));
+/** A person's progress in a course. Only the assigned `videos` count. */
+export function progressOf(played: { id: string; percent: number }[], videos: { id: string }[]): { done: number; total: number } {
+  const available = new Set(videos.map(({ id }) => id));
   return { done: played.filter(({ id, percent }) => available.has(id) && percent >= FINISHED_PERCENT).length, total: available.size };
 }
 

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { CornerUpRight, EllipsisVertical } from 'lucide';
+  import type { Snippet } from 'svelte';
   import { authorOf, dateOf, isLentTo, type Video } from '../../api/video';
   import { formatDate, formatVideoDate, speakDuration } from '../../lib/format';
   import { watchPath } from '../../lib/routing/route';
@@ -26,8 +27,10 @@
     urgent?: boolean;
     /** The collection whose page shows the card. */
     collection?: { id: string; is_saved: boolean; can_manage: boolean };
+    /** Shows below the title. */
+    children?: Snippet;
   }
-  const { video, position_ms = null, level = 3, entries = [], urgent = false, collection }: Props = $props();
+  const { video, position_ms = null, level = 3, entries = [], urgent = false, collection, children }: Props = $props();
 
   const title = $derived(video.title || m.shell_untitled());
   const isAtHome = $derived(collection !== undefined && collection.id === video.collection);
@@ -47,6 +50,7 @@
     <svelte:element this={`h${level}`} class="card-title" title={video.title}>{title}</svelte:element>
     <span class="visually-hidden">{video.live ? '' : speakDuration(video.duration_ms)}</span>
   </a>
+  {@render children?.()}
   {#if origin}<p class="origin muted">{origin}</p>{/if}
   <CardNotes {video} showsLoan={isLent && Boolean(collection?.can_manage)} />
   <p class="card-meta">

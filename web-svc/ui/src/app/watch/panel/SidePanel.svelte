@@ -5,6 +5,7 @@
 <script lang="ts">
   import { Tabs } from 'bits-ui';
   import type { Video } from '../../../api/video';
+  import { loadOrExplain } from '../../../lib/load-code';
   import { m } from '../../../paraglide/messages';
   import type { PlayerState } from '../../../video/player/player-state.svelte';
   import ChapterList from './ChapterList.svelte';
@@ -52,6 +53,11 @@
   }
 </script>
 
+{#if video.hand_in}
+  {#await loadOrExplain(() => import('../../../library/assignments/HandInSteps.svelte')) then loaded}
+    {#if loaded}<loaded.default {video} />{/if}
+  {/await}
+{/if}
 <div class="when-below" bind:clientWidth={widthBelow_px}></div>
 <Tabs.Root class="watch-tabs" bind:value={() => shown, (value) => onTab(value as Tab)}>
   {#if tabs.length > 1}

@@ -23,6 +23,7 @@
   let open = $state(true);
   let title = $state(untrack(() => [...m.loans_copy_name({ title: collection.title })].slice(0, TITLE_CHARS_MAX).join('')));
   let takes_attendance = $state(untrack(() => collection.takes_attendance));
+  let allowsDownload = $state(false);
   let copy = $state.raw<CopiedCollection | null>(null);
   const lacking = $derived(copy?.not_lent ?? []);
 
@@ -35,7 +36,7 @@
     void attempt.run(async () => {
       // Another attempt must not make a second copy.
       const hasSeenCopy = copy !== null;
-      const made = (copy ??= await copyCollection(collection.id, title.trim()));
+      const made = (copy ??= await copyCollection(collection.id, title.trim(), allowsDownload));
       if (made.takes_attendance !== takes_attendance) await changeCollection(made.id, { takes_attendance });
       if (hasSeenCopy || made.not_lent.length === 0) navigation.go(`${collectionPath(made.id)}?share`);
     });
@@ -65,6 +66,9 @@
           bind:value={title}
           onfocus={(event) => event.currentTarget.select()}
         />
+      </label>
+      <label class="check-row">
+        <input class="check" type="checkbox" disabled={copy !== null} bind:checked={allowsDownload} />{m.loans_copy_download()}
       </label>
       {#if collection.takes_attendance}
         <label class="check-row"><input class="check" type="checkbox" bind:checked={takes_attendance} />{m.statistics_record()}</label>

@@ -3,7 +3,7 @@
   import { untrack } from 'svelte';
   import { changeCollection, listAll, listCollectionVideos, type Collection, type MissingPerson } from '../../../api/library/collections';
   import { api, bodyOf } from '../../../api/operations';
-  import type { Video } from '../../../api/video';
+  import { isLentTo } from '../../../api/video';
   import LoadMore from '../../../video/lists/LoadMore.svelte';
   import { PagedList } from '../../../video/lists/paged-list.svelte';
   import Dialog from '../../../components/Dialog.svelte';
@@ -13,39 +13,40 @@
   import { session } from '../../../api/session.svelte';
   import Remind from './Remind.svelte';
   import { m } from '../../../paraglide/messages';
-  import { countedVideos } from './counted-videos';
+  import { describeVersion, type AssignedVideo } from '../progress/shares';
   import CsvLink from '../CsvLink.svelte';
-  import { formatPeriod, formatShare, progressOf, type Statistics } from '../figures';
+  import { formatPeriod, formatShare, progressOf } from '../figures';
   import MissingPeople from './MissingPeople.svelte';
 
   interface Props {
     collection: Collection;
-    /** The videos whose home is the collection. */
-    atHome: Statistics['videos'];
     hasSwitch?: boolean;
   }
-  const { collection, atHome, hasSwitch = true }: Props = $props();
+  const { collection, hasSwitch = true }: Props = $props();
 
   const PAGE_SIZE = 100;
+  /** As on the server. */
+  const VIDEOS_MAX = 500;
   const saving = new Attempt();
   const { id } = $derived(collection);
   let isOn = $derived(collection.takes_attendance);
   let isAsking = $state(false);
   let opened: Record<string, boolean> = $state({});
   let notBegun: MissingPerson[] = $state.raw([]);
-  /** All videos of the collection, if it has loans or shortcuts. */
-  let entries = $state.raw<Video[] | null>(null);
-  const videos = $derived(entries ? countedVideos(id, atHome, entries) : atHome);
-  const shortcutCount = $derived(entries ? entries.length - videos.length : 0);
+  /** The videos that people have to finish. An older web service does not name them. */
+  let videos = $state.raw<AssignedVideo[] | null>(null);
+  let shortcutCount = $state(0);
   const namesEverybody = $derived(collection.visibility === 'private' || (collection.visibility === 'internal' && session.isAdmin));
 
   async function loadPage(cursor: string | undefined, signal: AbortSignal) {
-    if (!entries && (collection.lent_count || collection.video_count > atHome.length)) {
-      entries = await listAll((next) => listCollectionVideos(id, { cursor: next, limit: PAGE_SIZE }, signal));
-    }
     const query = { cursor, limit: PAGE_SIZE, everybody: true };
     const page = await bodyOf(api.GET('/api/v1/collections/{id}/attendance', { params: { path: { id }, query }, signal }));
     notBegun = page.not_begun ?? notBegun;
+    videos = page.assigned ?? videos;
+    if (!cursor && (collection.lent_count || collection.video_count !== videos?.length)) {
+      const entries = await listAll((next) => listCollectionVideos(id, { cursor: next, limit: PAGE_SIZE }, signal));
+      shortcutCount = entries.filter((video) => video.collection !== id && !isLentTo(video, id)).length;
+    }
     return page;
   }
   const people = $derived(isOn ? new PagedList(loadPage, ({ name }) => name) : null);
@@ -93,7 +94,8 @@
   {#if isOn && collection.due_at}<p class="due">{m.collections_due({ time: formatMoment(collection.due_at) })}</p>{/if}
   {#if isOn && !namesEverybody}<p class="muted">{m.statistics_named_only()}</p>{/if}
   {#if isOn && shortcutCount > 0}<p class="muted">{m.statistics_shortcuts({ count: shortcutCount })}</p>{/if}
-  {#if isOn && videos.length > 0 && !collection.archived}<Remind {id} />{/if}
+  {#if isOn && videos && videos.length > VIDEOS_MAX}<p class="notice warning">{m.statistics_too_many({ count: VIDEOS_MAX })}</p>{/if}
+  {#if isOn && videos?.length !== 0 && !collection.archived}<Remind {id} />{/if}
   {#if isOn && notBegun.length > 0}
     {@const label = m.statistics_not_begun({ count: notBegun.length })}
     <h3>{label}</h3>
@@ -117,16 +119,18 @@
                 <summary>{person.display_name} <span class="muted">{person.name}</span></summary>
                 {#if opened[person.name]}
                   <dl>
-                    {#each videos.filter((video) => !video.unavailable) as video (video.id)}
-                      <dt class="muted">{video.title || m.shell_untitled()}</dt>
-                      <dd class="number">{formatShare((person.videos.find((one) => one.id === video.id)?.percent ?? 0) / 100)}</dd>
+                    {#each videos ?? [] as video (video.id)}
+                      {@const watched = person.videos.find((one) => one.id === video.id)}
+                      {@const version = describeVersion(video, watched)}
+                      <dt class="muted">{video.title || m.shell_untitled()}{version && ` · ${version}`}</dt>
+                      <dd class="number">{formatShare((watched?.percent ?? 0) / 100)}</dd>
                     {/each}
                   </dl>
                 {/if}
               </details>
               {#if person.finished_at}<span class="muted finish">{describeFinish(person.finished_at)}</span>{/if}
             </td>
-            <td class="figure">{m.shell_done_of(progressOf(person.videos, videos))}</td>
+            <td class="figure">{videos ? m.shell_done_of(progressOf(person.videos, videos)) : person.finished}</td>
             <td class="figure">{formatPeriod(person.last_date)}</td>
           </tr>
         {/each}
@@ -164,7 +168,12 @@
   }
 
   td {
+    padding-block: var(--space-2);
     vertical-align: top;
+  }
+
+  .figure {
+    overflow-wrap: normal;
   }
 
   summary {

@@ -15,5 +15,5 @@
 </script>
 
 {#if address}
-  {#key address}<ReportNote {address} {text} {player} />{/key}
+  {#key address}<ReportNote {address} {text} {player} onAnswer={() => dispatchEvent(new Event('reportsdelivered'))} />{/key}
 {/if}

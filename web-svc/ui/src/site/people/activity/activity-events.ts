@@ -27,6 +27,8 @@ export const EVENTS: Record<string, (() => string) | undefined> = {
   'video-released': m.people_activity_video_released,
   'video-lent': m.people_activity_video_lent,
   'loan-ended': m.people_activity_loan_ended,
+  'loan-downloads-on': m.people_activity_loan_downloads_on,
+  'loan-downloads-off': m.people_activity_loan_downloads_off,
   'loan-scheduled': m.people_activity_loan_scheduled,
   'loans-handed-over': m.people_activity_loans_handed_over,
   'video-end-changed': m.people_activity_video_end_changed,
