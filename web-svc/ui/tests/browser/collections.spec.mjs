@@ -157,6 +157,8 @@ test('three clicks share a collection with a class, whose pupils watch it in a r
     const headings = page.locator('main :is(h2, h3)');
     await page.getByRole('link', { name: 'Beach' }).click();
     await page.getByLabel('Order').selectOption('recorded');
+    await expect(headings).toHaveText(['2025', 'Clip 3', 'Clip 1']);
+    await page.getByRole('button', { name: 'Small pictures' }).click();
     await expect(headings).toHaveText(['August 2025', 'Clip 3', 'July 2025', 'Clip 1']);
     await owner.picture('videos-by-month');
     await page.getByRole('link', { name: 'Collections' }).click();

@@ -6,7 +6,7 @@ import { ADMIN } from './support/session.mjs';
 
 const FOR_UPLOADERS = ['Home', 'Videos', 'Collections', 'History'];
 
-const entries = (page) => page.locator('.sidebar .nav-item');
+const entries = (page) => page.locator('.sidebar .nav-item .label:visible');
 const tabs = (page, place) => page.getByRole('main').getByRole('navigation', { name: place }).getByRole('link');
 
 test('a site without accounts has at most 7 places, and a school at most 9', async ({ installation, openSession }) => {
