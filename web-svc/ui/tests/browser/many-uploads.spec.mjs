@@ -84,6 +84,17 @@ test('a folder goes through a lost connection and a reload, and each clip arrive
     expect(await storedTitles(parent)).toEqual(['A new clip', ...good].toSorted());
     expect((await parent.send('GET', '/collections?mine=true')).items).toMatchObject([{ title: 'Summer' }]);
   });
+
+  await test.step('after the collection is shared, a new clip of that folder stays private', async () => {
+    const [shared] = (await parent.send('GET', '/collections?mine=true')).items;
+    await parent.send('PATCH', `/collections/${shared.id}`, { visibility: 'public' });
+    await button(page, 'Remove them').click();
+    await page.reload();
+    await write('Later/Summer/A new clip.mp4', await paddedClip(8));
+    await chooseWith(button(page, 'Choose a folder'), path.dirname(await write('Later/Summer/Bath.mp4', await paddedClip(9 + CLIPS))));
+    await expect(heading(page, '1 video uploaded')).toBeVisible();
+    expect((await parent.send('GET', '/videos?mine=true&limit=1')).items).toMatchObject([{ title: 'Bath', home: { visibility: 'private' } }]);
+  });
 });
 
 test('clips of the same name and size all arrive, and a collection shows only its own', async ({ parent, write }) => {

@@ -76,3 +76,10 @@ it('unreadable files, and a choice that does not fit, stay in the list as failur
   await queue.add({ files: [new File(['a'], 'a.mp4')], unreadable: ['Trip/locked.mp4'] });
   expect(queue.items.filter((item) => item.isRefused).map(({ name }) => name)).toEqual(['Trip/locked.mp4', 'A choice of 1 file']);
 });
+
+it('removing a row of another tab spares the video that has arrived since', async () => {
+  const item = UploadItem.interrupted({ id: 'old', name: 'a.mp4', size_bytes: 3, person: null }, 0, { ...OWN, state: 'uploading' });
+  vi.stubGlobal('fetch', async (_, { method = 'GET' }) => changes.push(method) && Response.json(OWN));
+  await item.discard();
+  expect(changes).toEqual(['GET']);
+});

@@ -65,9 +65,11 @@
   const sections = $derived(sectionsOf(items, tally, rowsMax));
   const rows = $derived([...sections.values()].flat());
   const editable = $derived(items.filter((item) => !item.isRefused));
+  /** Changes for all files are not meant for the videos that were there already. */
+  const fresh = $derived(editable.filter((item) => !item.wasThere));
   const editableSet = $derived(new Set(editable));
   const selected = $derived.by(() => {
-    const left = chosen.filter((item) => editableSet.has(item));
+    const left = chosen.filter((item) => editableSet.has(item) && (!item.wasThere || chosen.length === 1));
     return left.length === 0 && isWide ? editable.slice(0, 1) : left;
   });
   const selectedSet = $derived(new Set(selected));
@@ -77,7 +79,7 @@
 
   /** The collections of this page, as one text, so that it only changes when they do. */
   const homeIds = $derived([...new Set([collection, ...rows.map((item) => item.collection)])].filter(Boolean).sort().join());
-  const homeless = $derived((selected.length > 1 ? selected : editable).filter((item) => !item.collection && !item.folder));
+  const homeless = $derived((selected.length > 1 ? selected : editable).filter((item) => !item.collection && !item.folder && !item.wasThere));
   let missing: string[] = $state.raw([]);
   const isForbidden = $derived(collection !== undefined && (missing.includes(collection) || destinations.get(collection)?.can_manage === false));
 
@@ -180,9 +182,9 @@
       <section aria-label={m.upload_list()} bind:this={list}>
         <div class="total">
           <div><ListHead {tally} /></div>
-          {#if editable.length > 1}
-            {@const isAll = selected.length === editable.length}
-            {@render action(ListChecks, isAll ? m.upload_select_none() : m.upload_select_all(), () => (chosen = isAll ? [] : editable))}
+          {#if fresh.length > 1}
+            {@const isAll = selected.length >= fresh.length}
+            {@render action(ListChecks, isAll ? m.upload_select_none() : m.upload_select_all(), () => (chosen = isAll ? [] : fresh))}
           {/if}
           {#if selected.length > 0 && !isWide}
             {@render action(Pencil, m.upload_edit_selected({ count: selected.length }), () => open(selected))}
@@ -207,7 +209,7 @@
                 {item}
                 isNext={item === next}
                 isSelected={selectedSet.has(item)}
-                hasCheckbox={editable.length > 1}
+                hasCheckbox={editable.length > 1 && !item.wasThere}
                 onSelect={(event) => select(item, event)}
                 onToggle={() => toggle(item)}
                 onCopied={() => showCopied(item)}

@@ -31,7 +31,7 @@
   <p class="note">
     <Icon icon={Copy} small />
     <span>{m.upload_was_there({ name: item.name })}</span>
-    <button class="link-button" type="button" onclick={() => queue.sendAnyway(item)}>{m.upload_anyway()}</button>
+    {#if item.file}<button class="link-button" type="button" onclick={() => queue.sendAnyway(item)}>{m.upload_anyway()}</button>{/if}
   </p>
 {/if}
 {#if item.duplicateOf && item.id}

@@ -268,6 +268,8 @@ export class UploadItem {
     const id = await this.#creation?.catch(() => null);
     if (!id || this.wasThere) return;
     forgetUpload(id);
+    // The row may come from a frozen tab, which has finished the upload since.
+    if (!this.file && (await getVideo(id).catch(() => null))?.video.state !== 'uploading') return;
     await deleteUpload(id).catch(() => undefined);
   }
 

@@ -42,8 +42,8 @@ export function sharedOf(item: UploadItem): Shared {
 /** Moves uploads into a collection, in natural order. They become private, so that the collection decides. */
 export function moveUploads(items: UploadItem[], collection: string): Promise<void> {
   return betweenCreations(async () => {
-    // A file may have turned out to be in another collection.
-    const moved = items.filter((item) => !item.collection).sort((a, b) => compareNaturally(a.name, b.name));
+    // A file may have turned out to be there already, and that video keeps its audience.
+    const moved = items.filter((item) => !item.collection && !item.wasThere).sort((a, b) => compareNaturally(a.name, b.name));
     for (const item of moved) await item.draft.save();
     const videos = moved.flatMap(({ id }) => (id ? [{ id }] : []));
     await changeAllVideos(videos, { collection, visibility: 'private', shared_with: { users: [], groups: [] } });

@@ -1,6 +1,6 @@
 /** A chosen folder. It becomes a collection only when one of its files has to be sent. */
 
-import { listAll, listCollectionVideos, listOwnCollections } from '../../../api/library/collections';
+import { listAll, listCollectionVideos, listOwnCollections, type Collection } from '../../../api/library/collections';
 import { session } from '../../../api/session.svelte';
 import { findCopies } from '../queue/copies';
 import type { UploadItem } from '../upload-item.svelte';
@@ -27,11 +27,13 @@ export class Folder {
     for (const item of this.items) if (!item.id) item.collection ??= this.#collection;
   }
 
-  /** A folder that comes again continues its collection. The title alone is not enough, because that collection may be shared. */
+  /** A folder that comes again continues its collection. In a later visit, new clips must not reach an audience without a question. */
   async #findEarlier(): Promise<string | undefined> {
     const whose = session.open ? { all: true } : { mine: true };
-    for (const { id, title } of await listOwnCollections({ ...whose, archived: false })) {
-      if (title === titleOfDestination(this.#name) && (this.listedHomes.has(id) || (await this.#hasFileIn(id)))) return id;
+    for (const collection of await listOwnCollections({ ...whose, archived: false })) {
+      const { id, title } = collection;
+      if (title !== titleOfDestination(this.#name)) continue;
+      if (this.listedHomes.has(id) || (!isShared(collection) && (await this.#hasFileIn(id)))) return id;
     }
     return undefined;
   }
@@ -45,4 +47,9 @@ export class Folder {
     }
     return false;
   }
+}
+
+function isShared({ visibility, shared_with, editors, has_links, course }: Collection): boolean {
+  const namesPeople = [shared_with, editors].some((list) => list?.users?.length || list?.groups?.length);
+  return visibility !== 'private' || namesPeople || Boolean(has_links || course);
 }

@@ -20,6 +20,7 @@ interface Row {
   home?: string;
   /** The video, if the file has arrived. */
   id?: string;
+  wasThere?: true;
   edits?: Partial<Details>;
   refusal?: Explanation;
 }
@@ -54,6 +55,7 @@ function rowOf(item: UploadItem): Row {
   if (item.stage === 'received' && item.id && !item.isCompared) row.id = item.id;
   else if (item.isRefused && item.error) row.refusal = item.error;
   else if (Object.keys(edits).length > 0) row.edits = edits;
+  if (row.id && item.wasThere) row.wasThere = true;
   return row;
 }
 
@@ -67,6 +69,7 @@ function itemOf(row: Row, begun: UploadItem[]): UploadItem {
     item.collection = row.home ?? null;
     item.draft.details = { ...item.draft.details, visibility: row.who };
   }
+  item.wasThere = Boolean(row.wasThere);
   if (row.edits) item.draft.takeEdits(row.edits);
   void item.draft.save();
   return item;
