@@ -116,7 +116,7 @@ test('a dropped folder becomes a collection, takes more files, and says which ar
   await expect(button(page, 'Choose files')).toBeVisible();
   await teacher.picture('upload-empty');
   await dropFromDisk(teacher, path.dirname(first));
-  await page.getByText('1 caption file was refused.').click(CHECKED);
+  await page.getByText('1 caption file was not added.').click(CHECKED);
   await expect(page.getByText('The captions Day 1.srt were not added.')).toBeVisible(CHECKED);
   const id = (await page.getByRole('main').getByRole('link', { name: 'Trip' }).getAttribute('href')).split('/').pop();
 

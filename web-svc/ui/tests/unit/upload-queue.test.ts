@@ -5,6 +5,7 @@ import { sortIn } from '../../src/app/upload/queue/intake';
 import { UploadItem } from '../../src/app/upload/upload-item.svelte';
 import { ITEMS_MAX, UploadQueue } from '../../src/app/upload/upload-queue.svelte';
 import { createUpload } from '../../src/video/transfer/upload-request';
+import { saveList, takeEarlierItems } from '../../src/app/upload/queue/saved-list';
 
 vi.hoisted(() => vi.stubGlobal('addEventListener', () => undefined));
 vi.mock('../../src/video/transfer/upload-request', async (original) => ({ ...(await original<object>()), createUpload: vi.fn() }));
@@ -82,4 +83,17 @@ it('removing a row of another tab spares the video that has arrived since', asyn
   vi.stubGlobal('fetch', async (_, { method = 'GET' }) => changes.push(method) && Response.json(OWN));
   await item.discard();
   expect(changes).toEqual(['GET']);
+});
+
+it('a clip from another day does not settle a missing row of its name and size', async () => {
+  const row = Object.assign(UploadItem.remembered('a.mp4', 3, null), { modified_ms: 1000 });
+  const fits = (lastModified) => row.canContinueWith(new File(['abc'], 'a.mp4', { lastModified }));
+  expect([await fits(1000), await fits(2000), await fits(Date.now())]).toEqual([true, false, true]);
+});
+
+it('a video that failed is still a failure in the next visit', async () => {
+  const failed = { ...OWN, state: 'failed' };
+  vi.stubGlobal('fetch', async () => Response.json(failed));
+  saveList([UploadItem.interrupted({ id: 'old', name: 'a.mp4', size_bytes: 3, person: null }, 3, failed)]);
+  expect((await takeEarlierItems()).map(({ outcome }) => outcome)).toEqual(['failed']);
 });

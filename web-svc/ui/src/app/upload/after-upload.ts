@@ -23,9 +23,12 @@ export async function sendCaptions(video: Video, captions: NewCaption[]): Promis
       await untilAnswered(() => putCaption(video.id, caption));
     } catch (error) {
       const { what, why } = explain(error);
-      const name = caption.file instanceof File ? caption.file.name : caption.language;
-      problems.push(`${m.collect_captions_refused({ name })} ${why ?? what}`);
+      problems.push(`${notAdded(caption)} ${why ?? what}`);
     }
   }
   return problems;
+}
+
+export function notAdded({ file, language }: NewCaption): string {
+  return m.collect_captions_refused({ name: file instanceof File ? file.name : language });
 }

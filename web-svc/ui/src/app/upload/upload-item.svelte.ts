@@ -6,7 +6,7 @@ import { isActive, titleFromFileName, type Video } from '../../api/video';
 import { session } from '../../api/session.svelte';
 import { findDuplicate, sendCaptions } from './after-upload';
 import { addSample, rateOf, type Sample } from '../../video/transfer/transfer';
-import { forgetUpload, hashStart, isSameFile, rememberUpload, type UnfinishedUpload } from '../../video/transfer/unfinished-uploads';
+import { forgetUpload, hashStart, hasOtherDate, isSameFile, rememberUpload, type UnfinishedUpload } from '../../video/transfer/unfinished-uploads';
 import { createUpload, explainUpload, sendFile, type Transfer } from '../../video/transfer/upload-request';
 import { VideoDraft } from './video-draft.svelte';
 import { oneAtATime } from '../../lib/one-at-a-time';
@@ -51,6 +51,7 @@ export class UploadItem {
   /** Milliseconds until all qualities are ready. */
   processing_ms: number | null = $state(null);
   file: File | null = $state.raw(null);
+  modified_ms: number | undefined;
   /** The id of the video's home. */
   collection: string | null = $state(null);
   /** The chosen folder that decides the collection. */
@@ -144,11 +145,13 @@ export class UploadItem {
 
   /** Returns true if this file fits to the upload that the server has begun. */
   async canContinueWith(file: File): Promise<boolean> {
+    if (this.#startHash === undefined && hasOtherDate(file, this.modified_ms)) return false;
     return isSameFile(file, { name: this.name, size_bytes: this.size_bytes, start_hash: this.#startHash });
   }
 
   take({ file, captions, collection, folder }: Candidate): void {
     this.file = file;
+    this.modified_ms = file.lastModified;
     this.stage = 'waiting';
     this.error = null;
     this.isRefused = false;
@@ -207,7 +210,7 @@ export class UploadItem {
       });
       if (!isCurrent()) return;
       const { video } = await untilAnswered(() => getVideo(id), this);
-      this.captionProblems = await sendCaptions(video, this.captions);
+      if (this.captions.length > 0) this.captionProblems = await sendCaptions(video, this.captions);
       if (!isCurrent()) return;
       this.#receive(video);
       this.duplicateOf = await findDuplicate(id);

@@ -90,7 +90,10 @@ export class UploadQueue {
     const fits = added.length === 0 || this.items.length + added.length <= ITEMS_MAX;
     if (!fits) refused.push(refuse(m.upload_choice({ count: added.length }), m.upload_too_many({ max: formatNumber(ITEMS_MAX) }), m.upload_too_many_hint()));
     for (const { item, candidate } of continued) if (item.needsFile) item.take(candidate);
-    this.items = this.items.concat(refused, fits ? added : []);
+    // These paths replace the rows of an earlier drop that could not read them.
+    const tried = new Set([...unreadable, ...(fits ? files : []).map((file) => paths?.get(file) ?? file.webkitRelativePath)]);
+    const earlier = this.items.filter((item) => !(item.isRefused && item.size_bytes === 0 && tried.has(item.name)));
+    this.items = earlier.concat(refused, fits ? added : []);
     this.leftOut = { captions: union(this.leftOut.captions, strayCaptions), others: union(this.leftOut.others, others) };
     if (groups.length === 0 && (paths || files.length > 0)) toaster.show(m.collect_no_videos());
     void this.#compare(similar);

@@ -61,7 +61,7 @@ export function isHiddenName(name: string): boolean {
 export const VIDEO_TYPES = 'video/*,audio/*,image/gif,.apng,.mkv,.ts,.m2ts,.mts,.avi,.flv,.mxf,.dv,.amr,.caf';
 
 const EXTENSIONS =
-  /\.(mp4|m4v|mov|qt|webm|mkv|avi|wmv|asf|flv|mpe?g|m2p|vob|mod|tod|m?ts|m2ts?|3g[p2]|og[vga]|opus|mxf|dv|gif|apng|mp[23]|m4a|aac|wav|flac|aiff?|caf|amr|wma)$/i;
+  /\.(mp4|m4v|mov|qt|webm|mkv|avi|wmv|asf|flv|f4v|divx|m2v|rm|rmvb|wtv|insv|360|mpe?g|m2p|vob|mod|tod|m?ts|m2ts?|3g[p2]|og[vga]|opus|mxf|dv|gif|apng|mp[23]|m4a|aac|wav|flac|aiff?|caf|amr|wma)$/i;
 
 /** Judges by the name, because many systems do not know the types of recordings. */
 export function mayBeVideo(name: string): boolean {

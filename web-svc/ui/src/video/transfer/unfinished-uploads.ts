@@ -44,6 +44,13 @@ export async function isSameFile(file: File, upload: Pick<UnfinishedUpload, 'nam
   return start_hash === undefined ? file.name === name : (await hashStart(file)) === start_hash;
 }
 
+const JUST_CHOSEN_MS = 3_600_000;
+
+/** Tells files of the same name and size apart without reading them. A recent date says nothing, because of iPhones. */
+export function hasOtherDate({ lastModified }: File, modified_ms: number | undefined): boolean {
+  return modified_ms !== undefined && lastModified !== modified_ms && Date.now() - lastModified > JUST_CHOSEN_MS;
+}
+
 const HASHED_BYTES = 64 * 1024;
 
 /** FNV-1a of the first bytes. Browsers have no hash of their own where the page comes over plain HTTP. */

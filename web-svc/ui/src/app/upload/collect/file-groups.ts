@@ -53,7 +53,7 @@ export function groupFiles(files: File[], paths = new Map<File, string>()): Grou
 }
 
 function isWanted({ file, path }: { file: File; path: string }): boolean {
-  return !path.includes('/') || mayBeVideo(file.name) || isCaptionFile(file.name);
+  return !path.includes('/') || mayBeVideo(file.name) || file.type.startsWith('video/') || isCaptionFile(file.name);
 }
 
 function withoutExtension(path: string): string {

@@ -11,6 +11,7 @@ import { UploadItem } from '../upload-item.svelte';
 import type { Details } from '../video-draft.svelte';
 import { inSlices } from './in-slices';
 import { untilAnswered } from './until-answered';
+import { notAdded } from '../after-upload';
 
 /** The names are short, because browsers store only a few megabytes. */
 interface Row {
@@ -21,6 +22,11 @@ interface Row {
   /** The video, if the file has arrived. */
   id?: string;
   wasThere?: true;
+  /** True if the video had failed, or was still being checked. */
+  isUnsure?: true;
+  date_ms?: number;
+  /** The sentences about captions that the video does not have. */
+  notes?: string[];
   edits?: Partial<Details>;
   refusal?: Explanation;
 }
@@ -44,7 +50,12 @@ export async function takeEarlierItems(): Promise<UploadItem[]> {
   const abandoned = lists.filter((key) => !elsewhere.has(key));
   const rows = abandoned.flatMap((key) => readKept<Row[]>(key) ?? []);
   const items: UploadItem[] = [];
-  await inSlices(rows, (row) => void items.push(itemOf(row, begun)));
+  await inSlices(rows, async (row) => {
+    const item = itemOf(row, begun);
+    // Without its video, the row would count as arrived.
+    if (row.isUnsure) await item.reload();
+    items.push(item);
+  });
   for (const key of abandoned) keep(key, null);
   return [...items, ...begun];
 }
@@ -56,6 +67,10 @@ function rowOf(item: UploadItem): Row {
   else if (item.isRefused && item.error) row.refusal = item.error;
   else if (Object.keys(edits).length > 0) row.edits = edits;
   if (row.id && item.wasThere) row.wasThere = true;
+  if (row.id && item.outcome !== 'arrived') row.isUnsure = true;
+  if (!row.id) row.date_ms = item.modified_ms;
+  const notes = row.id || item.captions.length === 0 ? item.captionProblems : item.captions.map(notAdded);
+  if (notes.length > 0) row.notes = notes;
   return row;
 }
 
@@ -70,6 +85,8 @@ function itemOf(row: Row, begun: UploadItem[]): UploadItem {
     item.draft.details = { ...item.draft.details, visibility: row.who };
   }
   item.wasThere = Boolean(row.wasThere);
+  item.modified_ms = row.date_ms;
+  item.captionProblems = row.notes ?? [];
   if (row.edits) item.draft.takeEdits(row.edits);
   void item.draft.save();
   return item;
