@@ -68,3 +68,15 @@ it('a report expires after 30 days', async () => {
   vi.setSystemTime(Date.now() + 30 * 24 * 3_600_000);
   expect(await deliver()).toEqual([]);
 });
+
+it.each([
+  ['waits for the next sign-in if the session has ended', undefined, ['/attend']],
+  ['is dropped if the video is gone', 'ada', []],
+])('attendance that gets a 404 %s', async (_, signedIn, expected) => {
+  status = 404;
+  cookie = signedIn;
+  await expect(sendReport({ url: '/attend', method: 'POST', body: {}, isRepeatable: true })).rejects.toThrow();
+  await deliverReports();
+  cookie = 'ada';
+  expect(await deliver()).toEqual(expected);
+});

@@ -4,7 +4,7 @@ import { launch } from '../../lib/routing/launch';
 import { getSession } from '../accounts/signing-in';
 import { getVideo, request } from '../client';
 import { spread_ms } from '../overload';
-import { statusOf } from '../problem';
+import { isGone, statusOf } from '../problem';
 import { isIsolated, session } from '../session.svelte';
 import { connection } from './connection.svelte';
 import { keep, keptKeys, newKey, readKept } from './kept-work';
@@ -70,6 +70,8 @@ async function deliver(key: string): Promise<void> {
   try {
     await send(key, { ...report, url: await withFreshGrant(report.url) });
   } catch (error) {
+    // The session has just been checked, so the video is really out of reach.
+    if (isGone(error)) keep(key, null);
     // Other failures can be those of one report, which must not hold up the rest.
     if ([0, 503].includes(statusOf(error) ?? 0)) throw error;
   }
@@ -86,7 +88,7 @@ async function send(key: string, report: KeptReport): Promise<Response> {
     keep(key, null);
     return answer;
   } catch (error) {
-    if (!mayArriveLater(error)) keep(key, null);
+    if (!mayArriveLater(report, error)) keep(key, null);
     else if (!hasLeft && !readKept(key)) keep(key, report);
     deliverLater();
     throw error;
@@ -95,8 +97,10 @@ async function send(key: string, report: KeptReport): Promise<Response> {
   }
 }
 
-function mayArriveLater(error: unknown): boolean {
+function mayArriveLater({ isRepeatable }: Report, error: unknown): boolean {
   const status = statusOf(error) ?? 0;
+  // A restricted video answers 404 after the session has ended. Only statistics have a limit, so a 429 is that of a proxy.
+  if (isRepeatable && [404, 429].includes(status)) return true;
   return [0, 401, 408].includes(status) || status >= 500;
 }
 

@@ -6,6 +6,8 @@
   import { Attempt } from '../../api/attempt.svelte';
   import { usesKeyboard } from '../../lib/keyboard/focus';
   import { connection } from '../../api/offline/connection.svelte';
+  import { session } from '../../api/session.svelte';
+  import { isOwnerSignedIn } from '../../api/offline/kept-work';
   import { m } from '../../paraglide/messages';
 
   interface Props {
@@ -26,12 +28,15 @@
   /** The text that somebody wanted to send without a connection. A failed request is not repeated, because it may have arrived. */
   let waiting: string | null = $state(null);
 
-  onMount(() =>
-    connection.whenBack(() => {
-      if (waiting === text) void deliver();
-      waiting = null;
-    }),
-  );
+  onMount(() => connection.whenBack(() => void sendWaiting()));
+
+  async function sendWaiting(): Promise<void> {
+    if (waiting === null) return;
+    // Somebody else may have signed in through another tab.
+    await session.load();
+    if (waiting === text && isOwnerSignedIn()) void deliver();
+    waiting = null;
+  }
 
   onMount(() => {
     if (onCancel) field?.focus();

@@ -5,6 +5,7 @@ import { statusOf } from '../../../api/problem';
 import type { components } from '../../../api/schema';
 import { loadedGenerations } from '../../../api/video';
 import { sendReport } from '../../../api/offline/reports';
+import { session } from '../../../api/session.svelte';
 
 type PlayReport = components['schemas']['PlayReport'];
 export type OnAnswer = (answer: Response) => void;
@@ -70,6 +71,7 @@ export function reportPlayed(media: HTMLMediaElement, address: () => string | nu
 class Reports {
   readonly #address: () => string | null | undefined;
   readonly #options: Options;
+  #person: string | undefined;
   #ranges: Range[] = [];
   /** The version of the video whose times the ranges have. */
   #generation: number | undefined;
@@ -88,6 +90,7 @@ class Reports {
       this.#ranges = [];
       this.#generation = generation;
     }
+    this.#person ??= session.user?.id;
     const previous = this.#ranges.at(-1);
     if (previous?.end_ms === range.start_ms) previous.end_ms = range.end_ms;
     else if (this.#ranges.length < RANGES_MAX) this.#ranges.push(range);
@@ -98,6 +101,8 @@ class Reports {
   }
 
   async send(): Promise<void> {
+    // After a change of the person, the report would count for the next one.
+    if (session.user && this.#person && session.user.id !== this.#person) return;
     const address = this.#address();
     if (!address || this.#ranges.length === 0 || this.#state === 'too-short' || this.#state === 'refused') return;
     const { isLive, isRepeatable, onAnswer } = this.#options;
@@ -108,7 +113,7 @@ class Reports {
       onAnswer?.(answer);
     } catch (error) {
       const status = statusOf(error) ?? 0;
-      if (FINAL_STATUSES.includes(status) && !(status === 429 && isLive)) this.#state = 'refused';
+      if (FINAL_STATUSES.includes(status) && !(status === 429 && (isLive || isRepeatable))) this.#state = 'refused';
     }
   }
 }
