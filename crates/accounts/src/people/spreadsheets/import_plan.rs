@@ -9,6 +9,7 @@ use triton_api::rest::{
 
 use super::{
     import_note::Note,
+    legacy_encodings,
     people_file::{GroupCell, LeftOut, PeopleFile, PersonRow},
     row_problem::Reason,
 };
@@ -68,8 +69,10 @@ struct Planner<'a> {
 
 impl Planner<'_> {
     fn person(&mut self, row: PersonRow) -> Result<ImportedPerson, RowProblem> {
-        let PersonRow { number, name, display_name, former_display_name, role, groups, email } = row;
+        let PersonRow { number, name, display_name, former_display_name, is_name_optional, role, groups, email } = row;
         let is_bad = |name: &&String| checked_visible_name(name, "name").is_err();
+        let display_name = display_name.filter(|name| !(is_name_optional && is_bad(&name)));
+        let is_name_checked = display_name.is_some() && !is_name_optional;
         if let Some(bad) = display_name.iter().chain([&name]).find(is_bad).or(is_reserved(&name).then_some(&name)) {
             return Err(Reason::BadName.at(number, bad));
         }
@@ -85,13 +88,15 @@ impl Planner<'_> {
             return Err(Reason::BadGroup.at(number, surplus));
         }
         // An address can reset the password. So that of a namesake must not reach an account with more rights.
-        let takes_email =
-            |user: &UserRecord| user.email.is_none() && (user.role == Role::Viewer || display_name.is_some());
+        let takes_email = |user: &UserRecord| user.email.is_none() && (user.role == Role::Viewer || is_name_checked);
         let email = email.filter(|_| user.is_none_or(takes_email));
         let (name, display_name, role) = if let Some(user) = user {
-            let differs = |given: String| folded_name(&given) != folded_name(&user.display_name);
+            let differs = |given: String| {
+                let spellings = legacy_encodings::misreadings(&given);
+                spellings.iter().chain([&given]).all(|one| folded_name(one) != folded_name(&user.display_name))
+            };
             // Otherwise, a namesake would get the groups, and the person in the file would get no account.
-            if display_name.is_some_and(differs) && former_display_name.is_none_or(differs) {
+            if is_name_checked && display_name.is_some_and(differs) && former_display_name.is_none_or(differs) {
                 return Err(Reason::OtherPerson.at(number, &name));
             }
             (user.name.clone(), user.display_name.clone(), user.role)

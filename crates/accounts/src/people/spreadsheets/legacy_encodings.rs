@@ -21,6 +21,16 @@ pub(super) fn decode(file: &[u8]) -> String {
     best.filter(|text| odd_characters(text) * LEAD < odd_in_windows).unwrap_or(windows)
 }
 
+/// The forms in which release 0.4.0 stored this name from a file of a Mac, and of DOS.
+pub(super) fn misreadings(name: &str) -> [String; 2] {
+    let byte_of = |letter: char| match u8::try_from(letter) {
+        Ok(byte) if byte.is_ascii() => byte,
+        _ => DOS_LETTERS.chars().zip(0x80..=0xff).find(|(known, _)| *known == letter).map_or(0, |(_, byte)| byte),
+    };
+    let files = [MACINTOSH.encode(name).0.into_owned(), name.chars().map(byte_of).collect()];
+    files.map(|file| WINDOWS_1252.decode(&file).0.into_owned())
+}
+
 fn from_dos(file: &[u8]) -> String {
     let letters: Vec<char> = DOS_LETTERS.replace('?', "\u{fffd}").chars().collect();
     let letter = |byte: &u8| byte.checked_sub(0x80).map_or(char::from(*byte), |at| letters[usize::from(at)]);
@@ -71,6 +81,11 @@ mod tests {
     fn line_ends_decide_between_two_likely_readings() {
         assert_eq!(decode(b"Garc\x92a\rJ\x9arg\r"), "García\rJörg\r");
         assert_eq!(decode(b"Ma\x92ayan\r\nMilo\x9a\r\n"), "Ma’ayan\r\nMiloš\r\n");
+    }
+
+    #[test]
+    fn the_former_readings_of_a_name_are_known() {
+        assert_eq!(misreadings("Muñoz"), ["Mu–oz", "Mu¤oz"]);
     }
 
     #[test]

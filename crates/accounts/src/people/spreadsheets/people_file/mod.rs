@@ -50,6 +50,8 @@ pub(crate) struct PersonRow {
     pub(crate) display_name: Option<String>,
     /// The display name that an earlier release made from this row, if it differs.
     pub(crate) former_display_name: Option<String>,
+    /// True if release 0.4.0 read this row without a display name. That name then is no reason to refuse it.
+    pub(crate) is_name_optional: bool,
     pub(crate) role: Option<Role>,
     pub(crate) groups: Vec<GroupCell>,
     pub(crate) email: Option<String>,
@@ -223,7 +225,9 @@ fn unquoted(cell: &str) -> String {
 fn person(header: &Header, row: &Row) -> Result<PersonRow, RowProblem> {
     check_shape(header, row)?;
     let filled = || header.columns.iter().zip(&row.cells).filter(|(_, cell)| !cell.is_empty());
-    if let Some((_, cell)) = filled().find(|(column, cell)| column.is_stored() && cell_text::is_damaged(cell)) {
+    let is_name_optional = header.gave_only_user_names;
+    let is_needed = |column: Column| column.is_stored() && !(is_name_optional && column.is_name());
+    if let Some((_, cell)) = filled().find(|(column, cell)| is_needed(**column) && cell_text::is_damaged(cell)) {
         return Err(Reason::DamagedText.at(row.number, cell));
     }
     let cell = |wanted: Column| row.cell(&header.columns, wanted);
@@ -238,11 +242,10 @@ fn person(header: &Header, row: &Row) -> Result<PersonRow, RowProblem> {
         let known = cell_values::own_role(name).or_else(|| cell_values::school_role(name));
         known.ok_or_else(|| Reason::UnknownRole.at(row.number, name))
     };
-    let display_name = row.display_name(&header.columns);
+    let display_name = row.display_name(&header.columns).filter(|name| !cell_text::is_damaged(name));
     let former_display_name = row
         .display_name(&header.own_columns)
         .or_else(|| row.cell(&header.own_columns, Column::UserName).map(str::to_owned))
-        .or_else(|| header.gave_only_user_names.then(|| name.to_owned()))
         .filter(|former| display_name.as_ref() != Some(former));
     let groups = filled().filter(|(column, _)| matches!(column, Column::Group | Column::Groups));
     let group =
@@ -252,6 +255,7 @@ fn person(header: &Header, row: &Row) -> Result<PersonRow, RowProblem> {
         name: name.to_owned(),
         display_name,
         former_display_name,
+        is_name_optional,
         role: cell(Column::Role).map(role).transpose()?,
         groups: groups.map(group).collect(),
         email: header.email_column.and_then(|index| row.cells.get(index)).filter(|cell| !cell.is_empty()).cloned(),

@@ -40,6 +40,7 @@ fn french_and_spanish_headers_are_read() {
             name: "ana".to_owned(),
             display_name: Some("Ana Ruiz Peña".to_owned()),
             former_display_name: None,
+            is_name_optional: false,
             role: Some(Role::Creator),
             groups: vec![GroupCell { text: "6A".to_owned(), is_list: false }],
             email: Some("a@s.example".to_owned()),
@@ -55,7 +56,7 @@ fn translated_headers_keep_the_accounts_that_a_file_gave_before() {
     let row = read(file.as_bytes()).unwrap().rows.remove(0).unwrap();
     assert_eq!((row.name.as_str(), row.role), ("a@s.example", None));
     assert_eq!(row.display_name.as_deref(), Some("Ana Ruiz"));
-    assert_eq!(row.former_display_name, Some(row.name));
+    assert!(row.is_name_optional);
 }
 
 #[test]
@@ -140,6 +141,7 @@ fn every_form_of_a_table_gives_the_same_people() {
                 name,
                 display_name,
                 former_display_name: None,
+                is_name_optional: false,
                 role,
                 groups,
                 email: None,
