@@ -45,7 +45,7 @@ pub(super) async fn attendance(session: &Session, id: CollectionId, everybody: b
 }
 
 pub(super) async fn progress(session: &Session, id: CollectionId) -> Result<(), Failure> {
-    session.output.show(&session.client.own_progress(id).await?, |OwnProgress { completion, videos }| {
+    session.output.show(&session.client.own_progress(id).await?, |OwnProgress { completion, videos, .. }| {
         let mut rows = table::with_headings(&["ID", "~TITLE", ">WATCHED", "STATE"]);
         for OwnShare { video, watched, finished, .. } in videos {
             let state = match watched.outdated_version {

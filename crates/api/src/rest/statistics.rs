@@ -279,6 +279,8 @@ pub struct Completion {
 pub struct OwnProgress {
     /// The figures for the whole collection.
     pub completion: Completion,
+    /// True if the caller has finished all videos, and no further one has a later start time.
+    pub is_course_finished: bool,
     /// The assigned videos that the caller finds now, in the order of the collection.
     pub videos: Vec<OwnShare>,
 }

@@ -63,6 +63,7 @@ async fn learner_and_trainer_count_the_same_videos() {
 
     owner.status(Method::DELETE, &ended).await;
     assert_eq!(course.progress(viewer).await["completion"]["finished_all"], true);
+    assert_eq!(course.progress(viewer).await["is_course_finished"], false, "a lesson has not begun");
     assert!(course.tritonctl("collection progress COLLECTION").await.contains("0 of 1 finished"));
 
     course.take_attendance(false).await;

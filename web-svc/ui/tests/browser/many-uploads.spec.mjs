@@ -93,7 +93,9 @@ test('a folder goes through a lost connection and a reload, and each clip arrive
     await write('Later/Summer/A new clip.mp4', await paddedClip(8));
     await chooseWith(button(page, 'Choose a folder'), path.dirname(await write('Later/Summer/Bath.mp4', await paddedClip(9 + CLIPS))));
     await expect(heading(page, '1 video uploaded')).toBeVisible();
-    expect((await parent.send('GET', '/videos?mine=true&limit=1')).items).toMatchObject([{ title: 'Bath', home: { visibility: 'private' } }]);
+    expect((await parent.send('GET', '/videos?mine=true&limit=1')).items).toMatchObject([
+      { title: 'Bath', home: { visibility: 'private' } },
+    ]);
   });
 });
 

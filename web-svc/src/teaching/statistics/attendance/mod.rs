@@ -202,16 +202,31 @@ pub(crate) async fn attendees(
 
 /// The videos that people have to finish. They are the same for every caller, so learners and managers get the same figures.
 async fn assigned(app: &App, collection: CollectionId) -> Result<Vec<Lesson>, StoreError> {
-    let mut ids = app.store.videos_at_home_in(collection).await?;
-    ids.extend(app.store.videos_lent_to(collection).await?);
-    ids.sort_unstable();
-    ids.dedup();
     let mut lessons = Vec::new();
-    for id in ids {
+    for id in candidates(app, collection).await? {
         let video = app.store.video(id).await?.filter(|video| is_assigned(&video.value, collection));
         lessons.extend(video.map(|video| Lesson::of(&video.value)));
     }
     Ok(lessons)
+}
+
+/// Returns true if the audience gets a further video at a later start time.
+async fn has_scheduled_videos(app: &App, collection: CollectionId) -> Result<bool, StoreError> {
+    for id in candidates(app, collection).await? {
+        let Some(video) = app.store.video(id).await?.filter(|video| video.value.deleted_at.is_none()) else { continue };
+        if audience::of_viewers(&video.value, collection).is_some_and(|one| !one.times().has_begun(clock::now())) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+async fn candidates(app: &App, collection: CollectionId) -> Result<Vec<VideoId>, StoreError> {
+    let mut ids = app.store.videos_at_home_in(collection).await?;
+    ids.extend(app.store.videos_lent_to(collection).await?);
+    ids.sort_unstable();
+    ids.dedup();
+    Ok(ids)
 }
 
 /// The assigned ones of these videos, in their order.

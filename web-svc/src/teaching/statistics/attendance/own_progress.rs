@@ -10,7 +10,7 @@ use triton_api::{
 use triton_metadata::store::{EntryListing, StoreError};
 use triton_records::{CollectionRecord, RecordKey, VideoRecord};
 
-use super::{AttendanceRecord, Lesson, assigned, first_gap_ms};
+use super::{AttendanceRecord, Lesson, assigned, first_gap_ms, has_scheduled_videos};
 use crate::{app::App, library::collections::entries};
 
 /// The attendance of the caller in a collection that they may watch.
@@ -46,10 +46,11 @@ impl<'a> OwnAttendance<'a> {
     pub(crate) async fn progress(&self, listing: EntryListing) -> Result<OwnProgress, StoreError> {
         let lessons = assigned(self.app, self.collection.id).await?;
         let completion = self.record.completion(&Lesson::editions(&lessons));
+        let is_course_finished = completion.finished_all && !has_scheduled_videos(self.app, self.collection.id).await?;
         let mut lessons: HashMap<_, _> = lessons.into_iter().map(|lesson| (lesson.video.id, lesson)).collect();
         let listed = entries::listed(self.app, self.caller, self.collection, listing).await?;
         let found = listed.iter().filter_map(|video| lessons.remove(&video.id));
-        Ok(OwnProgress { completion, videos: found.map(|lesson| self.share(lesson)).collect() })
+        Ok(OwnProgress { completion, is_course_finished, videos: found.map(|lesson| self.share(lesson)).collect() })
     }
 
     pub(crate) fn share_of(&self, video: &VideoRecord) -> OwnShare {

@@ -76,7 +76,7 @@
 {:else if !collection || !videos}
   <div class="skeleton thumb waiting"></div>
   <ul class="grid" aria-busy="true"><SkeletonCards count={8} /></ul>
-{:else if confirmation && page.progress?.completion.finished_all}
+{:else if confirmation && page.progress?.is_course_finished}
   <Confirmation {collection} progress={page.progress} />
 {:else}
   <CollectionHead {collection} {title} {page} {share} />

@@ -18,7 +18,11 @@
   <div>
     {#if finished_all}
       <strong class="finished"><Icon icon={CircleCheck} />{label}</strong>
-      <a class="button" href="{collectionPath(id)}?confirmation"><Icon icon={Printer} />{m.progress_open_confirmation()}</a>
+      {#if progress.is_course_finished}
+        <a class="button" href="{collectionPath(id)}?confirmation"><Icon icon={Printer} />{m.progress_open_confirmation()}</a>
+      {:else}
+        <p class="muted">{m.progress_more_follow()}</p>
+      {/if}
     {:else}
       <strong>{label}</strong>
       <ProgressBar {label} share={finished / total} />
