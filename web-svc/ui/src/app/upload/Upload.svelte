@@ -62,6 +62,7 @@
   const { unfinished } = $derived(queue);
   const items = $derived(collection ? queue.items.filter((item) => item.collection === collection) : queue.items);
   const tally = $derived(collection ? tallyOf(items) : queue.tally);
+  const isLong = $derived(items.length > ROWS_STEP);
   const sections = $derived(sectionsOf(items, tally, rowsMax));
   const rows = $derived([...sections.values()].flat());
   const editable = $derived(items.filter((item) => !item.isRefused));
@@ -208,6 +209,7 @@
               <UploadRow
                 {item}
                 isNext={item === next}
+                isInLongList={isLong}
                 isSelected={selectedSet.has(item)}
                 hasCheckbox={editable.length > 1 && !item.wasThere}
                 onSelect={(event) => select(item, event)}

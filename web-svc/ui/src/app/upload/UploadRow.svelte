@@ -23,6 +23,7 @@
   interface Props {
     item: UploadItem;
     isNext: boolean;
+    isInLongList: boolean;
     isSelected: boolean;
     /** True if there are several files to select. */
     hasCheckbox: boolean;
@@ -33,7 +34,7 @@
     onChooseFile(): void;
     onRemove(): void;
   }
-  const { item, isNext, isSelected, hasCheckbox, onSelect, onToggle, onCopied, onChooseFile, onRemove }: Props = $props();
+  const { item, isNext, isInLongList, isSelected, hasCheckbox, onSelect, onToggle, onCopied, onChooseFile, onRemove }: Props = $props();
 
   interface Status {
     text: string;
@@ -95,12 +96,13 @@
     await shareVideo(id, { onChange: (changed) => item.draft.takeAudience(changed) });
   }
 
-  /** From the file, until the server has a poster. Only rows on the page have one, because each needs memory. */
+  /** From the file, until the server has a poster. */
   let picture: ImageBitmap | null = $state.raw(null);
 
   $effect(() => {
     const { file } = item;
-    if (!file?.size || poster) return;
+    // Decoding each of many short clips would take longer than sending it.
+    if (!file?.size || poster || isInLongList) return;
     const stop = new AbortController();
     void frameOf(file, stop.signal).then((frame) => (picture = frame));
     return () => stop.abort();
@@ -115,7 +117,7 @@
 </script>
 
 <li
-  class={['file', status.tone, { selected: isSelected, 'with-text': item.stage === 'interrupted' || canRetry }]}
+  class={['file', status.tone, { selected: isSelected, lazy: isInLongList, 'with-text': item.stage === 'interrupted' || canRetry }]}
   data-video={item.id}
   data-stage={item.stage}
   data-state={video?.state}
@@ -217,6 +219,11 @@
 
   .file:not(.selected):hover {
     background: var(--fill);
+  }
+
+  .lazy {
+    content-visibility: auto;
+    contain-intrinsic-block-size: auto 4rem;
   }
 
   .selected {

@@ -66,7 +66,6 @@ export class UploadItem {
   /** True while a file of the same name and size waits to be compared with this one. */
   isCompared = false;
   isDiscarded = false;
-  readonly outcome: Outcome = $derived(outcomeOf(this));
 
   #startHash: number | null | undefined;
   #allowsCopy = false;
@@ -124,6 +123,11 @@ export class UploadItem {
     item.isRefused = true;
     item.error = error;
     return item;
+  }
+
+  /** Not derived, because Svelte is slow to connect thousands of derived values to one list. */
+  get outcome(): Outcome {
+    return outcomeOf(this);
   }
 
   get needsFile(): boolean {

@@ -18,7 +18,7 @@ export const ITEMS_MAX = 20_000;
 const SENDING_MAX = 2;
 /** So many of the next files get their address early. The server limits unfinished uploads, and lets them expire. */
 const CREATED_MAX = 20;
-const SAVE_PAUSE_MS = 2_000;
+const SAVE_PAUSE_MS = 5_000;
 
 type Choice = Pick<Dropped, 'files'> & Partial<Dropped>;
 
