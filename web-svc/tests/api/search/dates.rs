@@ -39,6 +39,7 @@ async fn search_finds_years_months_and_seasons() {
             ("summer July 2019", "beach cake"),
             ("août", "cake"),
             ("beach summer 2019", "beach later"),
+            ("beach summer", "later beach"),
             ("2019 cak", "cake"),
             ("zebra 2019", ""),
             ("\"2019\"", ""),

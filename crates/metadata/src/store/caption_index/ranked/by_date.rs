@@ -28,8 +28,10 @@ impl Ranking<'_> {
         if ranks.is_empty() {
             return Ok(found);
         }
-        let (mut videos, mut partial): (Vec<_>, Vec<_>) =
-            found.into_iter().partition(|video| subjects(self.question, video).all(|is_found| is_found));
+        // Without a year, "winter" is more often a subject than a date, so all matches of the text keep their places.
+        let (mut videos, mut partial): (Vec<_>, Vec<_>) = found
+            .into_iter()
+            .partition(|video| dates.years.is_empty() || subjects(self.question, video).all(|is_found| is_found));
         let known: HashSet<i64> = videos.iter().chain(&partial).map(|one| one.video.row).collect();
         partial.extend(dated.into_iter().filter(|one| !known.contains(&one.video.row)));
         partial.sort_by_key(|one| ranks.get(&one.video.row).copied().unwrap_or(usize::MAX));

@@ -41,7 +41,7 @@ const SOUTHERN_ZONES: &str = "Australia Antarctica Auckland Chatham Fiji Noumea 
 #[derive(Debug, Default)]
 pub(super) struct NamedDates {
     /// Several years stand for all from the first to the last.
-    years: BTreeSet<i16>,
+    pub(super) years: BTreeSet<i16>,
     /// The first month of each period from 1 to 12, and its number of months.
     periods: BTreeSet<(i8, i8)>,
     /// False if the words may mean something else, such as "Mars" without a year.
