@@ -111,6 +111,7 @@ x-web: &web
     TRITON_PUBLIC_URL: ${TRITON_PUBLIC_URL:-}
     TRITON_MEDIA_URL: ${TRITON_MEDIA_URL:-}
     # Without a value, a variable is passed on only if it is set.
+    TZ:
     TRITON_CONNECTIONS_MAX:
     TRITON_OVERLOAD_DELAY_MS:
     TRITON_RTMP_LISTEN: 0.0.0.0:1935

@@ -15,12 +15,17 @@ pub(super) const WITHOUT_ZONE: &str = "Its time has no zone, and counts as the l
 /// The form of iCloud Photos.
 const SPELLED_OUT: &str = "%A %B %d,%Y %I:%M %p GMT";
 
+/// Returns true if the time is in this year or month, such as `2019-07`, here or in UTC.
+pub(crate) fn is_in_period(time: Timestamp, period: &str) -> bool {
+    [TimeZone::system(), TimeZone::UTC].iter().any(|zone| zone.to_datetime(time).to_string().starts_with(period))
+}
+
 /// Gives the video the first readable one of these dates.
 pub(super) fn apply(texts: impl IntoIterator<Item = String>, video: &mut PlannedVideo, remarks: &mut Remarks) {
     for text in texts.into_iter().filter(|text| !text.is_empty()) {
         let text = in_iso_form(text.replace(char::is_whitespace, " "));
         if let Some(start) = start_of_period(&text) {
-            if !video.recorded_at.is_some_and(|time| time.to_string().starts_with(&text)) {
+            if !video.recorded_at.is_some_and(|time| is_in_period(time, &text)) {
                 let reason =
                     "Its date has no day. It gets the first one, unless the video itself has a date that fits.";
                 remarks.note(&video.file, reason);

@@ -23,6 +23,7 @@ use triton_api::{
 };
 use unicode_normalization::UnicodeNormalization as _;
 
+pub(crate) use self::dates::is_in_period;
 use self::dates::time_of;
 use super::{
     files::SourceFile,

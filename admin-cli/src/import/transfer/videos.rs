@@ -26,6 +26,7 @@ use crate::{
     failure::Failure,
     import::{
         files::SourceFile,
+        formats::is_in_period,
         plan::{PlannedCaption, PlannedVideo, SDH_ENDING, narrower},
         report::{Outcome, VideoLine},
     },
@@ -126,7 +127,7 @@ impl Transfer<'_> {
     /// A year or month only replaces the time that the server has found if that lies outside of it.
     async fn fit_date(&self, planned: &PlannedVideo, video: &mut Video) -> Result<(), StepError> {
         let Some(period) = planned.recorded_in.as_deref() else { return Ok(()) };
-        let fits = video.recorded_at.is_some_and(|time| time.to_string().starts_with(period));
+        let fits = video.recorded_at.is_some_and(|time| is_in_period(time, period));
         if !fits && video.can_manage && !self.report.dry_run {
             let patch = VideoPatch { recorded_at: Some(planned.recorded_at), ..VideoPatch::default() };
             self.patiently(async || self.session.client.edit(video.id, &patch, None).await).await?;
