@@ -1,7 +1,7 @@
 /** The videos that follow one in the list from which somebody has opened it. */
 
 import { listVideos, type VideoQuery } from '../../../api/client';
-import type { Video } from '../../../api/video';
+import { isPlayable, isWaitingHandIn, type Video } from '../../../api/video';
 import { parseRoute } from '../../../lib/routing/route';
 import { loadResults, type Search } from '../../../library/search/search-pages';
 import { m } from '../../../paraglide/messages';
@@ -9,8 +9,8 @@ import { studioQuery, videosQuery } from '../../../video/lists/list-queries';
 
 /** More than the panel shows, because some may not play. */
 const LOADED_VIDEOS = 40;
+const PAGES_MAX = 10;
 /** A search cannot begin at a video, so its pages are read from the first one. */
-const SEARCH_PAGES_MAX = 10;
 const SEARCH_PAGE_VIDEOS = 100;
 
 export interface RestOfList {
@@ -37,15 +37,22 @@ export async function nextInList(id: string, path: string, signal: AbortSignal):
 }
 
 async function listAfter(id: string, query: VideoQuery, signal: AbortSignal): Promise<Video[]> {
-  const { items } = await listVideos({ ...query, after: id, limit: LOADED_VIDEOS }, signal);
-  // An older web service ignores `after`.
-  return items.slice(items.findIndex((video) => video.id === id) + 1);
+  let after = id;
+  for (let pages = 0; pages < PAGES_MAX; pages++) {
+    const { items, next_cursor } = await listVideos({ ...query, after, limit: LOADED_VIDEOS }, signal);
+    // An older web service ignores `after`.
+    const rest = items.slice(items.findIndex((video) => video.id === after) + 1);
+    const last = rest.at(-1);
+    if (!last || !next_cursor || rest.some((video) => isPlayable(video) && !isWaitingHandIn(video))) return rest;
+    after = last.id;
+  }
+  return [];
 }
 
 async function resultsAfter(id: string, search: Search, signal: AbortSignal): Promise<RestOfList | null> {
   const videos: Video[] = [];
   let cursor: string | undefined;
-  for (let pages = 0; pages < SEARCH_PAGES_MAX; pages++) {
+  for (let pages = 0; pages < PAGES_MAX; pages++) {
     const page = await loadResults(search, cursor, signal);
     videos.push(...page.items.map(({ video }) => video));
     cursor = page.next_cursor ?? undefined;
