@@ -18,7 +18,8 @@
     if (queue.reading > 0) return m.upload_reading();
     if (waiting.length > 0) return (queue.isPaused ? m.upload_all_paused : m.upload_sending)({ count: waiting.length });
     if (queue.comparing > 0) return m.upload_comparing({ count: queue.comparing });
-    if (lacking > 0) return m.upload_lacking({ count: lacking });
+    const isReceived = missing.length === 0 && failed.every((item) => item.stage === 'received');
+    if (lacking > 0) return (isReceived ? m.upload_some_failed : m.upload_lacking)({ count: lacking });
     return present === arrived.length ? m.upload_all_there() : m.upload_done({ count: arrived.length - present });
   });
 
