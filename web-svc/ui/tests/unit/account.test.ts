@@ -4,7 +4,6 @@ import {
   explainPasswordChange,
   explainSignIn,
   generatePassword,
-  initials,
   PASSWORD_CHARS_MIN,
   scopesFor,
   setupToken,
@@ -15,6 +14,7 @@ import { deviceName } from '../../src/site/account/device-name';
 import { freeName, userNameFor } from '../../src/components/fields/free-name';
 import { explainJoining } from '../../src/api/accounts/invitations';
 import { explain, RequestFailed } from '../../src/api/problem';
+import { initials } from '../../src/components/initials';
 
 it('a user name that somebody has gets a number, whatever its capital letters', () => {
   expect(freeName('nora', ['Tom'])).toBe('nora');
