@@ -4,6 +4,9 @@ import { RequestFailed } from '../../src/api/problem';
 import { aboutLink, embedCode, endsInDays, explainLinkPassword, tokenOf, type ShareLink } from '../../src/api/library/share-urls';
 import { shareVideo } from '../../src/library/sharing/share-video';
 
+// The real module needs the history of a browser.
+vi.mock('../../src/lib/routing/navigation.svelte', () => ({ navigation: {} }));
+
 vi.mock('svelte', async (original) => ({ ...(await original<object>()), mount: vi.fn() }));
 vi.mock('../../src/library/sharing/ShareDialog.svelte', () => ({ default: () => undefined }));
 
