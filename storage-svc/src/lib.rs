@@ -24,7 +24,7 @@ mod serve;
 mod store;
 
 pub use http::openapi;
-pub use machine::parse_machine;
+pub use machine::{parse_machine, shown_machine};
 pub use node_config::{Args, Config};
 pub use serve::{Running, StartError, serve};
 pub use store::{OpenError, StoreError, blob_file};

@@ -31,10 +31,19 @@ pub(crate) fn detect() -> String {
     name_below(Path::new("/"))
 }
 
-fn name_below(root: &Path) -> String {
+/// The name for people: the value of `--machine`, or else the host name.
+pub fn shown_machine(chosen: Option<&str>) -> String {
+    chosen.filter(|name| !name.is_empty()).map_or_else(|| host_name(Path::new("/")), str::to_owned)
+}
+
+fn host_name(root: &Path) -> String {
     // The sandbox of a service can hide `/proc/sys`.
     let host = read(&root.join("etc/hostname")).or_else(|| read(&root.join("proc/sys/kernel/hostname")));
-    let host: String = host.unwrap_or_default().chars().filter(|c| is_allowed(*c)).take(NAME_BYTES_MAX).collect();
+    host.unwrap_or_default().chars().filter(|c| is_allowed(*c)).take(NAME_BYTES_MAX).collect()
+}
+
+fn name_below(root: &Path) -> String {
+    let host = host_name(root);
     // machine-id(5) asks programs to show only a keyed hash of the id.
     let mut hasher = blake3::Hasher::new_derive_key("TritonTube machine, version 1");
     hasher.update(read(&root.join("etc/machine-id")).unwrap_or_default().as_bytes());

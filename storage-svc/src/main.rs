@@ -6,7 +6,7 @@ use anyhow::Context as _;
 use clap::Parser;
 use tokio_util::sync::CancellationToken;
 use triton_http::{
-    monitoring::{metrics, telemetry},
+    monitoring::{metrics, telemetry, trace_export::TraceExport},
     private,
     server::shutdown,
 };
@@ -32,6 +32,7 @@ async fn main() -> anyhow::Result<()> {
     telemetry::init(&cli.log)?;
     metrics::init();
     let config = storage_svc::Config { commit: triton_version::commit!(), ..cli.node.config()? };
+    let _traces = TraceExport::start("storage-svc", storage_svc::shown_machine(config.machine.as_deref()));
     let stop = CancellationToken::new();
     // Poll this before the node listens, so that a signal stops the node cleanly as soon as clients can reach it.
     let mut signal = std::pin::pin!(shutdown::signal());

@@ -9,7 +9,7 @@ use triton_api::{
     client::{Caller, ClientError},
 };
 use triton_http::{
-    monitoring::telemetry,
+    monitoring::trace,
     private,
     rate_limit::RateLimit,
     server::{
@@ -101,7 +101,7 @@ pub async fn serve(config: Config, stop: CancellationToken) -> Result<Running, S
     let address = listener.local_addr().map_err(StartError::Address)?;
     let (dir, reserve_bytes) = (config.dir, config.reserve_bytes);
     let store = blocking::run(move || open(&dir, reserve_bytes)).await?;
-    let caller = Caller::new(config.secret.clone(), telemetry::outgoing)?;
+    let caller = Caller::new(config.secret.clone(), trace::outgoing)?;
     let id = store.id();
     let cache_bytes = config.cache_bytes.unwrap_or_else(cache_size::default_cache_bytes);
     let cache = Cache::new(store.clone(), cache_bytes).map(Arc::new);

@@ -7,7 +7,7 @@ use std::{io::Write as _, process::ExitCode};
 use anyhow::Context as _;
 use clap::{CommandFactory as _, FromArgMatches as _};
 use triton_http::{
-    monitoring::{metrics, telemetry},
+    monitoring::{metrics, telemetry, trace_export::TraceExport},
     private,
     server::shutdown,
 };
@@ -55,6 +55,7 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     private::restrict_umask();
     telemetry::init(&config.log_args())?;
     metrics::init();
+    let _traces = TraceExport::start("web-svc", storage_svc::shown_machine(config.machine.as_deref()));
     warn_about_test_variables();
     #[cfg(feature = "system-tests")]
     let _test_clock = std::env::var_os(triton_http::test_clock::SOCKET_VARIABLE)

@@ -9,7 +9,7 @@ use triton_cluster::{
     Cluster,
     in_s3::{StorageRecord, ownership},
 };
-use triton_http::monitoring::telemetry;
+use triton_http::monitoring::trace;
 use triton_metadata::store::{Store, Stored, wait_for_change};
 use triton_records::RecordKey;
 use triton_ring::{Ring, RingLimits, bucket::Bucket};
@@ -43,7 +43,7 @@ pub(super) async fn open(
     tasks: &TaskTracker,
     stop: &CancellationToken,
 ) -> Result<(Ring, Cluster, Option<Node>), StartError> {
-    let caller = Caller::new(secret.clone(), telemetry::outgoing)?;
+    let caller = Caller::new(secret.clone(), trace::outgoing)?;
     let (journal, store, membership) =
         (Arc::clone(&metadata.journal), metadata.store.clone(), metadata.membership.clone());
     if let Some(address) = bucket_address(config, metadata).await? {

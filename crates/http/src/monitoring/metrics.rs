@@ -181,7 +181,7 @@ pub(crate) fn route_name(route: Option<&MatchedPath>) -> &str {
 }
 
 /// The method as a label. Unknown methods share one value, so that clients cannot create series.
-fn method_name(method: &Method) -> &'static str {
+pub(crate) fn method_name(method: &Method) -> &'static str {
     match method.as_str() {
         "GET" => "GET",
         "HEAD" => "HEAD",

@@ -4,3 +4,5 @@ pub mod loggable_path;
 pub mod metric_list;
 pub mod metrics;
 pub mod telemetry;
+pub mod trace;
+pub mod trace_export;

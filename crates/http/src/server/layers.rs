@@ -33,10 +33,10 @@ use crate::{
     monitoring::{
         loggable_path::loggable_path,
         metrics::{Meters, ObservedRequest, route_name},
-        telemetry,
+        trace::Operation,
     },
     problem_response::{self, ApiError},
-    request::request_id::{REQUEST_ID_FIELD, REQUEST_ID_HEADER, RequestId},
+    request::request_id::{REQUEST_ID_HEADER, RequestId},
 };
 
 /// Prevents other sites from showing a response in a frame and hijacking clicks. Pages with their own policy must
@@ -105,16 +105,12 @@ struct Observer {
 async fn observe(State(labels): State<Observer>, request: Request, next: Next) -> Response {
     let id = RequestId::of(request.headers()).unwrap_or_else(RequestId::generate);
     let route = request.extensions().get::<MatchedPath>().cloned();
-    let span = tracing::info_span!(
-        "request",
-        service = labels.service,
-        method = request.method().as_str(),
-        route = route_name(route.as_ref()),
-        { REQUEST_ID_FIELD } = %id,
-    );
-    telemetry::continue_trace(&span, request.headers());
+    let operation =
+        Operation::request(labels.service, request.method(), route_name(route.as_ref()), request.headers(), id);
     let observed = ObservedRequest::begin(labels.meters, route, request.method());
-    answer(id, observed, request, next).instrument(span).await
+    let response = answer(id, observed, request, next).instrument(operation.span()).await;
+    operation.end_with(response.status());
+    response
 }
 
 /// Limits the warnings about refused requests. An overloaded service refuses thousands for the same reason.
