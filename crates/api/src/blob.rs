@@ -23,6 +23,11 @@ impl BlobKey {
         &self.0
     }
 
+    /// Returns true if the blob is a numbered part of an original.
+    pub fn is_part_of_original(&self) -> bool {
+        self.0.contains("/0/original-")
+    }
+
     /// Returns true if the blob is a part of an uploaded file, or a slice of a broadcast.
     pub fn is_of_upload(&self) -> bool {
         let file = self.0.rsplit('/').next().unwrap_or_default();

@@ -60,6 +60,9 @@ pub struct UploadRecord {
     /// True while the client has not announced the length.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_length_deferred: bool,
+    /// The trace of the request that created it. Later requests continue it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub traceparent: Option<String>,
     /// The number of durable bytes.
     pub offset_bytes: u64,
     /// The token of the last claim; 0 before the first.

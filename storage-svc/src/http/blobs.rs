@@ -43,6 +43,10 @@ pub(super) async fn put_blob(
     let conditions = blob_headers::write_conditions(&key, &headers)?;
     let _permit = node.write_permit().await?;
     let stored = receive(&node.store, &key, conditions, body.into_data_stream()).await?;
+    // The trace id of an upload finds this line. A video has too many segments for a line each.
+    if key.is_part_of_original() {
+        tracing::info!(blob.key = %key, "stored a part of an original");
+    }
     let status = if stored.fresh { StatusCode::CREATED } else { StatusCode::OK };
     Ok((status, [(ETAG, blob_headers::etag(stored.receipt.hash))], Json(stored.receipt)).into_response())
 }

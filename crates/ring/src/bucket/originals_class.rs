@@ -34,8 +34,7 @@ impl Bucket {
 
     /// The class of a new blob; `None` for the default of the bucket.
     pub(super) fn class_of(&self, key: &BlobKey, len_bytes: usize) -> Option<&StorageClass> {
-        let is_original = key.as_str().contains("/0/original-");
-        if is_original && len_bytes >= BILLED_BYTES_MIN { self.originals_class.as_ref() } else { None }
+        if key.is_part_of_original() && len_bytes >= BILLED_BYTES_MIN { self.originals_class.as_ref() } else { None }
     }
 
     pub(super) async fn try_class(&self, class: &StorageClass) -> Result<(), BucketError> {

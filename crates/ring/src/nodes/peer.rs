@@ -47,7 +47,7 @@ pub(crate) struct Peer {
     pub(crate) node: NodeId,
     pub(crate) zone: String,
     pub(crate) client: NodeClient,
-    url: NodeUrl,
+    pub(crate) url: NodeUrl,
     tls: bool,
     state: Mutex<PeerState>,
     in_flight: AtomicU32,

@@ -13,6 +13,7 @@ use tokio::{
     sync::OwnedSemaphorePermit,
     time::{Instant, sleep_until, timeout_at},
 };
+use tracing::Instrument as _;
 use triton_api::{
     BlobHash, BlobKey, Epoch, NodeId, PartitionId, ProblemType,
     client::{ClientError, NodeClient},
@@ -205,7 +206,8 @@ impl WriteRound {
                     }
                 }
                 () = sleep_until(until) => {
-                    self.node_errors.push("some nodes did not answer".to_owned());
+                    let silent = self.waiting.iter().map(|(node, (peer, ..))| format!("node {node}: {} did not answer", peer.url));
+                    self.node_errors.extend(silent);
                     return Err(RoundError::Final(self.failure("no quorum in time")));
                 }
             }
@@ -217,7 +219,7 @@ impl WriteRound {
         self.report().await;
         if !self.pending.is_empty() {
             let tasks = self.ring.shared.tasks.clone();
-            tasks.spawn(self.finish());
+            tasks.spawn(self.finish().in_current_span());
         }
         Ok(receipt)
     }

@@ -3,8 +3,9 @@
 use std::{collections::VecDeque, future::Future, time::Duration};
 
 use bytes::{Bytes, BytesMut};
-use tokio::{task::JoinHandle, time::Instant};
+use tokio::time::Instant;
 use tokio_util::task::AbortOnDropHandle;
+use tracing::Instrument as _;
 use triton_api::VideoId;
 pub(crate) use triton_media::{SNIFF_BYTES, sniff};
 use triton_records::{PART_BYTES, VideoRecord};
@@ -176,12 +177,12 @@ impl Receiver {
         let (ring, key) = (self.ring.clone(), VideoRecord::original_part(self.id, self.parts));
         let (content, permit) = (std::mem::take(&mut self.buffer).freeze(), self.permit.take());
         self.parts += 1;
-        let write: JoinHandle<_> = tokio::spawn(async move {
+        let write = async move {
             let written = ring.put(&key, content).await.map(drop);
             drop(permit);
             written
-        });
-        self.in_flight.push_back(AbortOnDropHandle::new(write));
+        };
+        self.in_flight.push_back(AbortOnDropHandle::new(tokio::spawn(write.in_current_span())));
         Ok(())
     }
 

@@ -43,7 +43,7 @@ pub async fn queue_if_complete(app: &App, id: VideoId) -> Result<(), TusError> {
         let _lock = lock;
         work.await
     };
-    detached(app, locked).await
+    detached(app, "check", id, locked).await
 }
 
 async fn queue_if_complete_now(app: App, id: VideoId) -> Result<(), TusError> {

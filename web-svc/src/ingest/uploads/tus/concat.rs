@@ -24,7 +24,7 @@ use crate::{app::App, ingest::uploads::UploadError, library::playback::original}
 /// Continues where an earlier attempt stopped. The work continues if the caller is dropped.
 pub async fn join(app: &App, id: VideoId) -> Result<(), TusError> {
     // Boxed because the future is large.
-    detached(app, Box::pin(join_now(app.clone(), id))).await
+    detached(app, "join", id, Box::pin(join_now(app.clone(), id))).await
 }
 
 async fn join_now(app: App, id: VideoId) -> Result<(), TusError> {

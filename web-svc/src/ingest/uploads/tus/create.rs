@@ -7,7 +7,7 @@ use triton_api::{
     ProblemType, UnknownFields, UserId, VideoId, clock,
     rest::{account::NAME_CHARS_MAX, upload::CONCAT_UPLOADS_MAX, video::UploadQuery},
 };
-use triton_http::ClientAddress;
+use triton_http::{ClientAddress, monitoring::trace};
 use triton_metadata::journal::{Change, Expect, decide};
 use triton_records::{HandIn, RecordKey, Title, UploadKind, UploadRecord, UploadState, VideoRecord};
 
@@ -87,6 +87,7 @@ pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError>
         refusal: None,
         len_bytes,
         is_length_deferred: known_bytes.is_none(),
+        traceparent: trace::current(),
         offset_bytes: 0,
         token: 0,
         tail: None,

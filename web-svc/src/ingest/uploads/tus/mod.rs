@@ -25,8 +25,9 @@ use futures_util::{StreamExt, TryStreamExt};
 use tokio::time::timeout;
 use tracing::Instrument as _;
 use triton_api::VideoId;
+use triton_http::monitoring::trace::Operation;
 use triton_metadata::store::Stored;
-use triton_records::{UploadKind, UploadRecord};
+use triton_records::{RecordKey, UploadKind, UploadRecord};
 
 use super::UploadError;
 use crate::{app::App, base::http::shared_body::SharedBody};
@@ -68,15 +69,30 @@ pub struct Chunk {
 /// error, committed bytes are kept.
 pub async fn receive(app: &App, id: VideoId, chunk: Chunk) -> Result<UploadRecord, TusError> {
     // Boxed because the future is large.
-    detached(app, Box::pin(receive_now(app.clone(), id, chunk))).await
+    detached(app, "receive", id, Box::pin(receive_now(app.clone(), id, chunk))).await
 }
 
 /// Runs work that continues if the caller is dropped, which happens when its client disconnects.
-async fn detached<T>(app: &App, work: impl Future<Output = Result<T, TusError>> + Send + 'static) -> Result<T, TusError>
-where
-    T: Send + 'static,
-{
-    app.tasks.spawn(work.in_current_span()).await.map_err(TusError::Panicked)?
+/// It becomes a step in the trace of the upload.
+async fn detached<T: Send + 'static>(
+    app: &App,
+    step: &'static str,
+    id: VideoId,
+    work: impl Future<Output = Result<T, TusError>> + Send + 'static,
+) -> Result<T, TusError> {
+    let store = app.store.clone();
+    let traced = async move {
+        let stored =
+            store.get::<UploadRecord>(&RecordKey::upload(id)).await?.and_then(|upload| upload.value.traceparent);
+        let mut operation = Operation::step(step, id, stored.as_deref());
+        let done = work.instrument(operation.span()).await;
+        if let Err(error) = &done {
+            operation.span().in_scope(|| tracing::info!(%error, "a step of an upload did not finish"));
+            operation.fail();
+        }
+        done
+    };
+    app.tasks.spawn(traced.in_current_span()).await.map_err(TusError::Panicked)?
 }
 
 async fn receive_now(app: App, id: VideoId, chunk: Chunk) -> Result<UploadRecord, TusError> {

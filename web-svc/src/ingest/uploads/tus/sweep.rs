@@ -228,6 +228,7 @@ mod tests {
             hand_in_token_hash: None,
             len_bytes: 10,
             is_length_deferred: false,
+            traceparent: None,
             offset_bytes,
             token: 1,
             tail: None,

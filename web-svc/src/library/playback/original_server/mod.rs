@@ -31,6 +31,7 @@ use tokio::{
     time::timeout,
 };
 use tokio_util::sync::CancellationToken;
+use tracing::Span;
 use triton_api::{
     VideoId,
     range::{self, RangeRequest},
@@ -65,6 +66,8 @@ struct Original {
     id: VideoId,
     len_bytes: u64,
     source: Source,
+    /// The reads of ffmpeg belong to the trace of its job.
+    span: Span,
 }
 
 /// An original that ffmpeg can read until this is dropped.
@@ -122,7 +125,7 @@ impl Sources {
         let url = format!("http://{}/{token}", self.address).parse().expect("an http URL");
         let mut source = Source::new(url).expect("an http URL");
         source.has_trusted_seeks = self.trusted_seeks(id);
-        self.table().insert(token, Original { id, len_bytes, source: source.clone() });
+        self.table().insert(token, Original { id, len_bytes, source: source.clone(), span: Span::current() });
         OpenSource { sources: self.clone(), token, source }
     }
 
@@ -141,7 +144,7 @@ impl Sources {
 }
 
 async fn read(State(sources): State<Sources>, Path(token): Path<Uuid>, request: Request) -> Response {
-    let Some(Original { id, len_bytes, source }) = sources.table().get(&token).cloned() else {
+    let Some(Original { id, len_bytes, source, span }) = sources.table().get(&token).cloned() else {
         return StatusCode::NOT_FOUND.into_response();
     };
     let requested = request.headers().get(header::RANGE).and_then(|value| value.to_str().ok());
@@ -163,7 +166,8 @@ async fn read(State(sources): State<Sources>, Path(token): Path<Uuid>, request: 
     let wanted = part.end - part.start;
     let ring = sources.ring.clone();
     let bytes = source.with_one_clock(part, len_bytes, |part| original::read(ring, id, part));
-    let body = Body::from_stream(mark_broken_on_error(bytes, wanted, source, PIECE_TIME_MAX));
+    let mut bytes = Box::pin(mark_broken_on_error(bytes, wanted, source, PIECE_TIME_MAX));
+    let body = Body::from_stream(stream::poll_fn(move |context| span.in_scope(|| bytes.poll_next_unpin(context))));
     response.body(body).unwrap_or_else(|_| StatusCode::INTERNAL_SERVER_ERROR.into_response())
 }
 
