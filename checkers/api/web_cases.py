@@ -89,7 +89,7 @@ def existing(operation: str) -> dict[str, str]:
             return {"id": FACTS["lecture"], "file": "1-0.jpg"}
         case "listSlides":
             return {"id": FACTS["lecture"]}
-        case "readSlides":
+        case "readSlides" | "showTimeline":
             return {"id": FACTS["video"]}
         case "downloadEpisode":
             return {"id": FACTS["video"], "file": "episode.mp4"}

@@ -82,7 +82,7 @@ pub enum RecordKind {
     Site,
     /// Facts about this installation and its nodes.
     Cluster,
-    /// Facts about one process.
+    /// Facts about one process, or about the recent work on a video.
     Worker,
     /// A file of a backup. Only backups contain such records.
     BackupFile,

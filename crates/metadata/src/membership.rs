@@ -55,6 +55,11 @@ impl Membership {
         Self { own, processes: Some(processes), leader, term, etcd }
     }
 
+    /// The name of the machine of this process.
+    pub fn own_machine(&self) -> Option<String> {
+        self.own.borrow().machine.clone()
+    }
+
     /// The id of this process, which is never used again.
     pub fn own_id(&self) -> String {
         self.own.borrow().id.clone()

@@ -203,7 +203,7 @@ fn subject(record: &JobRecord, siblings: &[JobRecord]) -> String {
     }
 }
 
-fn waits_for(record: &JobRecord, siblings: &[JobRecord]) -> Option<String> {
+pub(crate) fn waits_for(record: &JobRecord, siblings: &[JobRecord]) -> Option<String> {
     if record.state != JobState::Waiting {
         return None;
     }

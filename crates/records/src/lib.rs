@@ -29,9 +29,10 @@ pub use collections::{
 pub use guarded_key::GuardedKey;
 pub use jobs::{
     job_kind::{Ability, After, JobKind, JobRules, Piece},
-    job_record::{JobRecord, Lease},
+    job_record::{Attempt, JobRecord, Lease},
     job_result::{Encoding, JobResult, Stills},
     queue_place::{Line, QueuePlace, is_awaited_by_viewer},
+    timeline_record::TimelineRecord,
     track_record::{RENDITIONS_MAX, TrackKind, TrackRecord},
 };
 pub use messages::{

@@ -47,6 +47,11 @@ impl RecordKey {
         Self(format!("job/{id}/{generation}/{name}"))
     }
 
+    /// The timeline of a video. With this kind, older processes also leave it out of exports and backups.
+    pub fn timeline(id: VideoId) -> Self {
+        Self(format!("worker/timeline/{id}"))
+    }
+
     /// An upload that continues over several requests. The resulting video has the same id.
     pub fn upload(id: VideoId) -> Self {
         Self(format!("upload/{id}"))

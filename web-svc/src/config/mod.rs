@@ -133,7 +133,7 @@ pub struct Config {
     /// secret
     #[arg(long, global = true, env = "TRITON_NODE_REQUIRE_TLS", value_parser = BoolishValueParser::new())]
     pub node_require_tls: bool,
-    /// The name of the machine with the embedded storage node; needed in containers [default: the host name and a
+    /// The name of this machine, for its storage node and its jobs; needed in containers [default: the host name and a
     /// fingerprint]
     #[arg(long, global = true, env = "TRITON_MACHINE", value_name = "NAME", value_parser = storage_svc::parse_machine)]
     pub machine: Option<String>,

@@ -341,6 +341,7 @@ pub(crate) fn description(config: &Config, process: Uuid) -> cluster::Worker {
     let slots = u32::try_from(slots).unwrap_or(u32::MAX);
     cluster::Worker {
         id: process.to_string(),
+        machine: Some(storage_svc::shown_machine(config.machine.as_deref())),
         slots,
         running: 0,
         started_at: clock::now(),

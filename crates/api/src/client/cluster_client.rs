@@ -4,13 +4,14 @@ use http::Method;
 
 use super::{ClientError, WebClient, web_client::query_string};
 use crate::{
-    NodeId, Page,
+    NodeId, Page, VideoId,
     rest::{
         certificate::{self, CertificateRenewal},
         cluster::{Cluster, NewNode, Node, NodeChange, route},
         health::{self, Health},
         job::Job,
         rebalance::{ApplyRequest, LossQuery, LostBlob, Rebalance, RebalancePlan},
+        video::timeline::{self, Timeline},
     },
 };
 
@@ -138,6 +139,11 @@ impl WebClient {
     /// Returns to the committed epoch, or discards staged changes.
     pub async fn rebalance_abort(&self) -> Result<Rebalance, ClientError> {
         self.post(route::REBALANCE_ABORT).await
+    }
+
+    /// The waits, the work and the failures of a video.
+    pub async fn timeline(&self, id: VideoId) -> Result<Timeline, ClientError> {
+        self.get(&timeline::ROUTE.replace("{id}", &id.to_string())).await
     }
 
     /// One page of the jobs.

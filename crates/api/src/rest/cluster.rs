@@ -193,6 +193,9 @@ pub struct RemoveNode {
 pub struct Worker {
     /// Identifies the process in this installation as long as it runs.
     pub id: String,
+    /// Its `--machine`, or else its host name. Absent for versions before 0.5.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub machine: Option<String>,
     /// Number of normal slots. Two more are for urgent jobs.
     pub slots: u32,
     /// Occupied slots: running jobs, and pauses after a fault. Audio tracks need no slot.

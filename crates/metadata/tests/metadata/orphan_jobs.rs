@@ -35,6 +35,7 @@ fn job(video_id: VideoId, generation: u32) -> JobRecord {
         lost_leases: 0,
         leases: 0,
         lease: None,
+        attempt: None,
         not_before: now,
         progress: 0.0,
         last_error: None,

@@ -20,6 +20,15 @@ pub struct Lease {
     pub rest: UnknownFields,
 }
 
+/// The place and the start of an attempt. Unlike the lease, it stays when the job has ended.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Attempt {
+    /// The token of its lease.
+    pub token: u64,
+    pub machine: Option<String>,
+    pub began_at: Timestamp,
+}
+
 /// The record of a job.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self")]
@@ -56,6 +65,9 @@ pub struct JobRecord {
     pub leases: u64,
     #[serde(default)]
     pub lease: Option<Lease>,
+    /// Read it with [`Self::last_attempt`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub attempt: Option<Attempt>,
     /// The earliest time of the next attempt.
     pub not_before: Timestamp,
     /// The progress of the current attempt, from 0 to 1.
@@ -110,6 +122,11 @@ impl JobRecord {
 
     /// After this many lost leases, the job counts as failed permanently, because it seems to crash its workers.
     pub const LOST_LEASES_MAX: u32 = 30;
+
+    /// The attempt that runs the job or has ended it. Older workers note none, and leave that of an earlier lease.
+    pub fn last_attempt(&self) -> Option<&Attempt> {
+        self.attempt.as_ref().filter(|attempt| attempt.token == self.leases && self.state != JobState::Waiting)
+    }
 
     /// The segments that an encoding job has stored so far.
     pub fn encoding(&self) -> Option<&Encoding> {
@@ -173,6 +190,7 @@ impl JobRecord {
             lost_leases: 0,
             leases: 0,
             lease: None,
+            attempt: None,
             // A new job can start at once. With the current time, workers whose clocks are behind would wait.
             not_before: Timestamp::UNIX_EPOCH,
             progress: 0.0,

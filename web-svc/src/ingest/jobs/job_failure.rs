@@ -21,7 +21,7 @@ use triton_records::{Event, JobKind, JobRecord};
 use super::{WorkError, lease::Leased, slides_job, speech_job};
 use crate::{
     app::App,
-    library::videos::lifecycle::{Commit, generation},
+    library::videos::lifecycle::{Commit, generation, timeline},
 };
 
 /// The pause after the first attempt. It doubles with each further one.
@@ -39,6 +39,7 @@ pub(super) async fn failed(app: &App, leased: &Leased, error: &WorkError) -> Res
     if let WorkError::Journal(_) | WorkError::Store(_) = error {
         return retry(app, leased, failures, OUTAGE_PAUSE, "the metadata cannot be written or read").await;
     }
+    timeline::note_failure(&app.store, &*app.journal, &leased.job, &error_chain(error)).await;
     if error.is_storage_outage() {
         return retry(app, leased, failures, OUTAGE_PAUSE, "the storage nodes do not answer").await;
     }
@@ -113,9 +114,11 @@ async fn fail_video(app: &App, leased: &Leased, error: &WorkError) -> Result<(),
             job.state = JobState::Failed;
             job.lease = None;
             job.failures += 1;
+            job.took_ms = leased.elapsed_ms();
             job.last_error = Some(reason);
         })
         .await?;
+    timeline::note_end(app, &leased.job).await;
     commit.follow_up().await;
     Ok(())
 }
@@ -128,7 +131,7 @@ async fn begin_again(app: &App, leased: &Leased, plan: &Plan, error: &PipelineEr
     if video.value.state == VideoState::Ready {
         return skip(app, leased, &error.to_string()).await;
     }
-    generation::begin::<WorkError>(app, &video.value, plan, leased.job.is_bulk(), |_| Ok(())).await?;
+    generation::begin::<WorkError>(app, &video.value, plan, clock::now(), leased.job.is_bulk(), |_| Ok(())).await?;
     tracing::info!(%error, "the video is encoded again with another plan");
     Ok(())
 }

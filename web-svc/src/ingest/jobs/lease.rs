@@ -17,7 +17,7 @@ use triton_api::{
     rest::{job::JobState, video::VideoState},
 };
 use triton_metadata::journal::{Change, Expect, JournalError, Revision};
-use triton_records::{Ability, Event, JobRecord, JobResult, Lease, RecordKey};
+use triton_records::{Ability, Attempt, Event, JobRecord, JobResult, Lease, RecordKey};
 
 use super::WorkError;
 use crate::app::App;
@@ -59,6 +59,8 @@ pub(super) async fn lease_next(
         job.progress = 0.0;
         let rest = UnknownFields::new();
         job.lease = Some(Lease { worker: worker.to_owned(), token: job.leases, expires_at: expiry(now), rest });
+        job.attempt =
+            Some(Attempt { token: job.leases, machine: app.membership.own_machine(), began_at: clock::now() });
         let mut change = Change::new().put(key.clone(), Expect::At(stored.revision), &job)?;
         let Some(video) = app.store.video(job.video_id).await? else { continue };
         if video.value.state == VideoState::Queued {
@@ -140,7 +142,7 @@ impl Leased {
             job.lease = None;
             job.progress = 1.0;
             job.last_error = None;
-            job.took_ms = self.began.elapsed().as_millis().try_into().ok();
+            job.took_ms = self.elapsed_ms();
             job.result = result;
         })
         .await
@@ -164,6 +166,10 @@ impl Leased {
             *current = (stored.value, stored.revision);
         }
         Ok(())
+    }
+
+    pub(super) fn elapsed_ms(&self) -> Option<u64> {
+        self.began.elapsed().as_millis().try_into().ok()
     }
 
     fn token(&self) -> Option<u64> {

@@ -17,7 +17,7 @@ use triton_metadata::{
 use triton_records::{JobRecord, RecordKey};
 
 use super::{WorkError, lease::LEASE};
-use crate::app::App;
+use crate::{app::App, library::videos::lifecycle::timeline};
 
 /// The time between two checks.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
@@ -71,7 +71,7 @@ async fn round(
         };
         let is_gone = stored.value.lease.as_ref().is_none_or(|lease| !membership.is_live(&lease.worker));
         if is_gone || now.duration_since(since) > LEASE {
-            free_job(journal, row).await?;
+            free_job(store, journal, row).await?;
         } else {
             current.insert(key.clone(), (stored.revision, since));
         }
@@ -80,14 +80,15 @@ async fn round(
     Ok(())
 }
 
-async fn free_job(journal: &dyn Journal, (key, stored): JobRow) -> Result<(), WorkError> {
+async fn free_job(store: &Store, journal: &dyn Journal, (key, stored): JobRow) -> Result<(), WorkError> {
     let worker = stored.value.lease.as_ref().map(|lease| lease.worker.clone());
     let lost_leases = stored.value.lost_leases + 1;
-    let job = JobRecord { state: JobState::Waiting, lease: None, progress: 0.0, lost_leases, ..stored.value };
+    let job = JobRecord { state: JobState::Waiting, lease: None, progress: 0.0, lost_leases, ..stored.value.clone() };
     match journal.commit(Change::new().put(key.clone(), Expect::At(stored.revision), &job)?).await {
         Ok(_) => {
             tracing::info!(job = %key, worker, "freed a job, because its worker is missing");
             metrics::counter!("triton_leases_lost_total").increment(1);
+            timeline::note_failure(store, journal, &stored.value, "the worker has disappeared").await;
             Ok(())
         }
         // It was renewed, or it ended.

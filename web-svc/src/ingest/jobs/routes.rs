@@ -1,4 +1,4 @@
-//! Lists the jobs.
+//! Lists the jobs, and shows the timeline of a video.
 
 use std::collections::HashMap;
 
@@ -6,21 +6,28 @@ use axum::extract::State;
 use serde::Deserialize;
 use triton_api::{
     Generation, Page, VideoId,
-    rest::{cluster::route, job::Job},
+    rest::{
+        cluster::route,
+        job::Job,
+        video::timeline::{self, Timeline},
+    },
 };
 use triton_http::{
     ApiError,
-    request::extract::{Json, Query},
+    request::extract::{Json, Path, Query},
     routes,
 };
 use triton_records::{JobRecord, api_view};
 use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 
-use crate::app::App;
+use crate::{
+    app::App,
+    library::videos::{find, lifecycle},
+};
 
 pub(crate) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(jobs))
+    OpenApiRouter::new().routes(routes!(jobs)).routes(routes!(show_timeline))
 }
 
 /// Entries per page.
@@ -60,4 +67,21 @@ async fn jobs(State(app): State<App>, Query(query): Query<JobQuery>) -> Result<J
         Some(Job { video_title: titles.get(&job.video_id).cloned(), ..job })
     });
     Ok(Json(Page { items: items.collect(), next_cursor }))
+}
+
+/// Show why a video takes its time.
+///
+/// The timeline tells how long each step waited, on which machine it ran, and which attempts failed. It stays for 7 days
+/// after the video is ready, and for 30 days after a failure.
+#[utoipa::path(
+    get, path = timeline::ROUTE, tag = "cluster", operation_id = "showTimeline",
+    params(("id" = VideoId, Path, description = "The id of the video.")),
+    responses(
+        (status = 200, description = "The timeline.", body = Timeline),
+        (status = 404, description = "The video does not exist."),
+    )
+)]
+async fn show_timeline(State(app): State<App>, Path(id): Path<VideoId>) -> Result<Json<Timeline>, ApiError> {
+    let video = find(&app, id).await?;
+    Ok(Json(lifecycle::timeline::view(&app.store, &video.value).await?))
 }

@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use tracing::Instrument as _;
+use triton_api::clock;
+use triton_http::monitoring::trace::Operation;
 use triton_media::PipelineError;
 use triton_metadata::journal::Change;
 use triton_records::{JobKind, JobRecord};
@@ -14,11 +16,14 @@ use super::{
     publish::{self, publish, publish_extra},
     slides_job, speech_job, stills_job,
 };
-use crate::app::App;
+use crate::{app::App, library::videos::lifecycle::timeline};
 
 /// Runs a leased job and commits its outcome. Returns true if it failed because of this machine or full storage.
 pub(super) async fn run(app: App, leased: Arc<Leased>) -> bool {
-    let span = tracing::info_span!("job", job.id = %leased.job.id(), video.id = %leased.job.video_id);
+    let job = &leased.job;
+    let stored = timeline::trace_of(&app.store, job.video_id, job.generation).await;
+    let mut operation = Operation::job(job.kind.label(), &job.id(), job.video_id, stored.as_deref());
+    let span = operation.span();
     async {
         let started = std::time::Instant::now();
         let outcome = {
@@ -43,9 +48,13 @@ pub(super) async fn run(app: App, leased: Arc<Leased>) -> bool {
                 if leased.job.kind.rules().is_needed || is_head {
                     publish::publish_beginning(&app, &leased).await;
                 }
+                note_success(&app, job).await;
                 false
             }
             Err(error) => {
+                if !error.is_cancelled() {
+                    operation.fail();
+                }
                 record_failure(&app, &leased, &error).await;
                 // A job without a slot must not keep videos from theirs.
                 error.blames_machines() && !leased.job.kind.rules().yields && leased.job.kind.early_piece().is_none()
@@ -54,6 +63,15 @@ pub(super) async fn run(app: App, leased: Arc<Leased>) -> bool {
     }
     .instrument(span)
     .await
+}
+
+/// Other jobs keep their times in their own records until the video is published.
+async fn note_success(app: &App, job: &JobRecord) {
+    if matches!(job.kind, JobKind::Finalize | JobKind::FinalizeExtra) {
+        timeline::note_end(app, job).await;
+    } else if job.kind.rules().yields {
+        timeline::note(&app.store, &*app.journal, job, &|record| record.add_finished(job, clock::now())).await;
+    }
 }
 
 async fn record_failure(app: &App, leased: &Leased, error: &WorkError) {

@@ -23,6 +23,7 @@ pub(super) async fn queue(
     len_bytes: u64,
     details: Option<&Details>,
 ) -> Result<VideoRecord, UploadError> {
+    let received_at = clock::now();
     let source = app.sources.open(video.id, len_bytes);
     let cancel = CancellationToken::new();
     let _cancel_on_drop = cancel.clone().drop_guard();
@@ -46,7 +47,7 @@ pub(super) async fn queue(
         crate::library::videos::transcription::queue_for_upload(app, record, !plan.audio.is_empty())
     };
     let is_bulk = details.map_or(video.is_bulk, |details| details.is_bulk);
-    Box::pin(generation::begin(app, video, &plan, is_bulk, complete)).await
+    Box::pin(generation::begin(app, video, &plan, received_at, is_bulk, complete)).await
 }
 
 /// Removes a video whose upload failed or was cancelled, and everything it left behind. If this fails, `UploadCleaner`

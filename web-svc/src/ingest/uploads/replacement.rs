@@ -65,7 +65,9 @@ pub(crate) async fn take_upload(
         let mut after = before.value.clone();
         let file = Original { len_bytes, upload: Some(upload.id), watch_again, ..upload.original.clone() };
         after.apply(Event::Replaced(file))?;
+        let timeline = lifecycle::timeline::of_upload(app, upload, after.next_generation(), clock::now());
         let (commit, change) = Commit::prepare::<UploadError>(app, before, after).await?;
+        let change = change.put(RecordKey::timeline(id), Expect::Anything, &timeline)?;
         let mut change = change.delete(key, Expect::At(placeholder.revision));
         if let Some(Stored { value, revision }) = app.store.get::<UploadRecord>(&RecordKey::upload(upload.id)).await? {
             let expires_at = clock::now() + FINISHED_RECORD_TTL;

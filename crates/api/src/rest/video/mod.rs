@@ -2,6 +2,7 @@
 
 mod audience;
 mod requests;
+pub mod timeline;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};

@@ -12,14 +12,15 @@ use std::{
 use futures_util::FutureExt as _;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
+use tracing::Instrument as _;
 use triton_api::{
     ProblemType, VideoId, clock,
     rest::video::{FailureCause, VideoState},
 };
-use triton_http::{ApiError, background::BackgroundWork};
+use triton_http::{ApiError, background::BackgroundWork, monitoring::trace::Operation};
 use triton_records::{Event, Line, VideoRecord};
 
-use super::{apply_to, generation};
+use super::{apply_to, generation, timeline};
 use crate::app::App;
 
 /// The time between two checks while there is a backlog, and while there is none.
@@ -146,7 +147,7 @@ async fn try_begin(app: &App, id: VideoId, cause: Cause) -> Result<(), ApiError>
             generation::bring_forward(app, &video, &plan).await
         }
         None if video.state == VideoState::Queued => {
-            queue(app, &video, cause == Cause::Work && video.is_being_restored()).await.map(drop)
+            queue_traced(app, &video, cause == Cause::Work && video.is_being_restored()).await.map(drop)
         }
         _ => Ok(()),
     };
@@ -154,9 +155,17 @@ async fn try_begin(app: &App, id: VideoId, cause: Cause) -> Result<(), ApiError>
     begun.or_else(|error| if error.kind() == ProblemType::Conflict { Ok(()) } else { Err(error) })
 }
 
+async fn queue_traced(app: &App, video: &VideoRecord, is_bulk: bool) -> Result<VideoRecord, ApiError> {
+    let stored = timeline::trace_of(&app.store, video.id, video.next_generation()).await;
+    let mut operation = Operation::step("plan", video.id, stored.as_deref());
+    let queued = queue(app, video, is_bulk).instrument(operation.span()).await;
+    queued.inspect_err(|_| operation.fail())
+}
+
 async fn queue(app: &App, video: &VideoRecord, is_bulk: bool) -> Result<VideoRecord, ApiError> {
+    let since = clock::now();
     match generation::plan(app, video).await? {
-        Ok(plan) => generation::begin(app, video, &plan, is_bulk, |_| Ok(())).await,
+        Ok(plan) => generation::begin(app, video, &plan, since, is_bulk, |_| Ok(())).await,
         Err(refusal) => {
             apply_to(app, video.id, Event::Failed(video.generation, FailureCause::File, refusal.reason)).await
         }

@@ -59,6 +59,7 @@ pub(crate) async fn delete_permanently(
         }
         let change = trash(app, &video.value, None).await?.delete(RecordKey::video(id), Expect::At(video.revision));
         let mut change = change.delete(RecordKey::statistics(id), Expect::Anything);
+        change = change.delete(RecordKey::timeline(id), Expect::Anything);
         for link in &video.value.links {
             change = change.delete(link_key(&link.token), Expect::Anything);
         }

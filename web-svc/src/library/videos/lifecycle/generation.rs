@@ -1,5 +1,6 @@
 //! The generations of a video: each one is a plan and the jobs that encode it.
 
+use jiff::Timestamp;
 use triton_api::{
     Generation, ProblemType, Refusal, VideoId,
     rest::{feature::Feature, job::JobState},
@@ -11,10 +12,11 @@ use triton_metadata::{
     store::{JobRow, Stored},
 };
 use triton_records::{
-    BlobSet, Event, JobKind, JobRecord, Line, Media, QueuePlace, RecordKey, VideoRecord, Work, is_awaited_by_viewer,
+    BlobSet, Event, JobKind, JobRecord, Line, Media, QueuePlace, RecordKey, TimelineRecord, VideoRecord, Work,
+    is_awaited_by_viewer,
 };
 
-use super::{CommitError, cuts, edit};
+use super::{CommitError, cuts, edit, timeline};
 use crate::app::App;
 
 /// Plans the work that a video needs next.
@@ -52,13 +54,15 @@ pub(crate) async fn begin<E: CommitError>(
     app: &App,
     before: &VideoRecord,
     plan: &Plan,
+    planned_since: Timestamp,
     is_bulk: bool,
     complete: impl Fn(&mut VideoRecord) -> Result<(), Refusal>,
 ) -> Result<VideoRecord, E> {
     let (id, next) = (before.id, before.next_generation());
     let conflict = || JournalError::Conflict { key: RecordKey::video(id).into() };
     let place = app.store.queue_place(before, Line::of(plan, is_bulk)).await?;
-    write_jobs(app, id, next, &with_early_if_shown(app, before, plan), place).await?;
+    let timeline = timeline::with_plan(app, before, planned_since).await;
+    write_jobs(app, id, &with_early_if_shown(app, before, plan), place, &timeline).await?;
     let queued = edit(app, id, |Stored { mut value, .. }| {
         let planned = complete(&mut value).and_then(|()| value.apply(Event::Planned(next)));
         std::future::ready(planned.map(|()| value).map_err(|_| E::from(conflict())))
@@ -70,7 +74,7 @@ pub(crate) async fn begin<E: CommitError>(
         delete_jobs(app, id, next).await?;
         return Err(conflict().into());
     }
-    queued
+    queued.inspect(|_| tracing::info!(video.id = %id, generation = next.get(), "queued a video"))
 }
 
 /// Adds the early renditions if viewers get the next generation while it is encoded.
@@ -86,16 +90,18 @@ fn with_early_if_shown(app: &App, before: &VideoRecord, plan: &Plan) -> Plan {
 async fn write_jobs(
     app: &App,
     id: VideoId,
-    generation: Generation,
     plan: &Plan,
     place: QueuePlace,
+    timeline: &TimelineRecord,
 ) -> Result<(), JournalError> {
+    let generation = timeline.generation;
     let commit = async |change| match app.journal.commit(change).await {
         Err(JournalError::Conflict { .. }) => Ok(()),
         ended => ended.map(drop),
     };
     let key = RecordKey::plan(id, generation);
-    commit(Change::new().put(key.clone(), Expect::Absent, plan)?).await?;
+    let change = Change::new().put(key.clone(), Expect::Absent, plan)?;
+    commit(change.put(RecordKey::timeline(id), Expect::Anything, timeline)?).await?;
     let plan = app.store.plan(id, generation).await.map_err(JournalError::Unavailable)?;
     let plan = plan.ok_or(JournalError::Conflict { key })?;
     let mut jobs = JobRecord::of_plan(id, generation, &plan);
