@@ -64,7 +64,7 @@ pub(crate) enum Command {
     /// Move content between nodes: plan, apply, spread, losses, status, pause, resume, abort
     #[command(subcommand)]
     Rebalance(RebalanceCommand),
-    /// Manage videos: list, show, upload, edit, cut, replace, files, download, share, retry, captions, poster,
+    /// Manage videos: list, show, upload, edit, cut, replace, files, download, share, timeline, retry, captions, poster,
     /// statistics, delete, restore
     #[command(subcommand)]
     Video(VideoCommand),

@@ -73,13 +73,20 @@ fn on_nodes(cluster: &Cluster) -> String {
 }
 
 fn processes(heading: &str, processes: &[Worker]) -> Table {
-    let mut rows = table::with_headings(&[heading, ">SLOTS", ">RUNNING", "SINCE", "VERSION"]);
+    let mut rows = table::with_headings(&[heading, ">SLOTS", ">RUNNING", "SINCE", "VERSION", "MACHINE"]);
     for process in processes {
         let since = process.started_at.strftime("%F %R UTC").to_string();
         let version = table::version(process.version.as_deref(), process.commit.as_deref());
         table::add(
             &mut rows,
-            [process.id.clone(), process.slots.to_string(), process.running.to_string(), since, version],
+            [
+                process.id.clone(),
+                process.slots.to_string(),
+                process.running.to_string(),
+                since,
+                version,
+                process.machine.clone().unwrap_or_default(),
+            ],
         );
     }
     rows

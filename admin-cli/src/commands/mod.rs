@@ -25,6 +25,7 @@ pub(crate) mod search_command;
 pub(crate) mod site_command;
 pub(crate) mod slides_command;
 pub(crate) mod stream_command;
+mod timeline_command;
 pub(crate) mod token_command;
 mod transcribe_command;
 pub(crate) mod upload_command;

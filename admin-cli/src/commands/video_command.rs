@@ -26,6 +26,7 @@ use super::{
         file_commands::{self, FilesCommand, ReplaceCommand},
     },
     poster_command::{self, PosterCommand},
+    timeline_command,
     transcribe_command::{self, TranscribeCommand},
     upload_command::{self, UploadCommand},
     video_edit_command::{self, EditCommand},
@@ -99,6 +100,12 @@ pub(crate) enum VideoCommand {
         /// The sound that viewers get
         #[arg(value_parser = ["recorded", "mended"])]
         sound: String,
+    },
+    /// Show why a video takes its time: its waits, its machines and its errors
+    Timeline {
+        /// The video
+        #[arg(value_parser = quantities::id::<VideoId>)]
+        id: VideoId,
     },
     /// Process a failed video again
     Retry {
@@ -259,6 +266,7 @@ pub(crate) async fn run(session: &Session, command: VideoCommand) -> Result<(), 
             let video = session.client.choose_sound(id, SoundChoice { mended: sound == "mended" }).await?;
             session.output.show(&video, |video| render(session, video))
         }
+        VideoCommand::Timeline { id } => timeline_command::run(session, id).await,
         VideoCommand::Retry { id } => {
             let video = session.client.retry(id).await?;
             session.output.show(&video, |video| render(session, video))
