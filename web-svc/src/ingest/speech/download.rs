@@ -6,9 +6,9 @@ use std::{
     time::Duration,
 };
 
-use reqwest::{Client, Response, StatusCode, header::RANGE};
+use reqwest::{Client, Response, StatusCode, header::RANGE, redirect::Policy};
 use sha2::{Digest as _, Sha256};
-use tokio::{fs, io::AsyncWriteExt as _};
+use tokio::{fs, io::AsyncWriteExt as _, sync::watch};
 use triton_http::error_chain;
 use url::Url;
 
@@ -31,6 +31,8 @@ pub(super) struct Download<'a> {
     model: &'static Published,
     folder: &'a Path,
     hub: Url,
+    /// The host of the latest request. The hub redirects to other hosts, and errors must name the one that failed.
+    host: watch::Sender<String>,
     client: Client,
 }
 
@@ -39,14 +41,22 @@ impl<'a> Download<'a> {
         let mirror = std::env::var_os(MIRROR_VARIABLE).filter(|mirror| !mirror.is_empty());
         let hub = mirror.as_ref().map_or(Some(HUB), |mirror| mirror.to_str()).and_then(|hub| Url::parse(hub).ok());
         let hub = hub.filter(|hub| matches!(hub.scheme(), "http" | "https")).ok_or(SpeechError::InvalidMirror)?;
+        let host = watch::Sender::new(host_of(&hub));
+        let redirected_host = host.clone();
+        let redirects = Policy::custom(move |attempt| {
+            redirected_host.send_replace(host_of(attempt.url()));
+            Policy::default().redirect(attempt)
+        });
         // reqwest reads HTTPS_PROXY, NO_PROXY and the like by itself.
         let client = Client::builder()
             .user_agent(concat!("TritonTube/", env!("CARGO_PKG_VERSION")))
             .connect_timeout(CONNECT_TIMEOUT)
             .read_timeout(STALL_TIMEOUT)
+            .redirect(redirects)
             .build();
-        let client = client.map_err(|error| failure(&hub, error_chain(&error)))?;
-        Ok(Self { model, folder, hub, client })
+        let client =
+            client.map_err(|error| SpeechError::Download { host: host_of(&hub), cause: error_chain(&error) })?;
+        Ok(Self { model, folder, hub, host, client })
     }
 
     /// The bytes that earlier attempts have not brought.
@@ -113,7 +123,7 @@ impl<'a> Download<'a> {
             output.flush().await.map_err(SpeechError::disk(&path))?;
             report(received);
         }
-        if received < file.bytes { Err(failure(&self.hub, format!("{} has ended early", file.name))) } else { Ok(()) }
+        if received < file.bytes { Err(self.failure(format!("{} has ended early", file.name))) } else { Ok(()) }
     }
 
     async fn request(&self, file: &PublishedFile, offset: u64) -> Result<Response, SpeechError> {
@@ -122,10 +132,11 @@ impl<'a> Download<'a> {
         if offset > 0 {
             request = request.header(RANGE, format!("bytes={offset}-"));
         }
+        self.host.send_replace(host_of(&self.hub));
         let response = request.send().await.map_err(|error| self.request_failure(error))?;
         match response.status() {
             StatusCode::OK | StatusCode::PARTIAL_CONTENT => Ok(response),
-            status => Err(failure(&self.hub, format!("the answer for {} is {status}", file.name))),
+            status => Err(self.failure(format!("the answer for {} is {status}", file.name))),
         }
     }
 
@@ -145,20 +156,20 @@ impl<'a> Download<'a> {
 
     /// Leaves out the URL, because that of a mirror may contain a password.
     fn request_failure(&self, error: reqwest::Error) -> SpeechError {
-        failure(&self.hub, error_chain(&error.without_url()))
+        self.failure(error_chain(&error.without_url()))
     }
 
     fn wrong_content(&self, file: &PublishedFile) -> SpeechError {
-        SpeechError::WrongContent { host: host_of(&self.hub), file: file.name }
+        SpeechError::WrongContent { host: self.host.borrow().clone(), file: file.name }
+    }
+
+    fn failure(&self, cause: String) -> SpeechError {
+        SpeechError::Download { host: self.host.borrow().clone(), cause }
     }
 }
 
-fn failure(hub: &Url, cause: String) -> SpeechError {
-    SpeechError::Download { host: host_of(hub), cause }
-}
-
-fn host_of(hub: &Url) -> String {
-    hub.host_str().unwrap_or_default().to_owned()
+fn host_of(url: &Url) -> String {
+    url.host_str().unwrap_or_default().to_owned()
 }
 
 async fn sha256_of(path: &Path) -> io::Result<String> {

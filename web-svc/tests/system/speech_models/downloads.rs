@@ -1,7 +1,7 @@
 //! Downloads of a published model from mirrors that fail.
 
 use triton_api::rest::transcription::{SpeechState, TranscriptionState};
-use triton_testkit::{WebService, eventually};
+use triton_testkit::{WebService, eventually, free_port};
 
 use super::{
     DEADLINE, await_finding, await_state, await_transcription,
@@ -75,4 +75,14 @@ async fn nothing_is_downloaded_unless_a_video_waits_for_it() {
     await_finding(&web, "speech-model-failed", "HF_ENDPOINT is not an address").await;
     web.client().cancel_transcription(id).await.unwrap();
     await_state(&web, SpeechState::Idle).await;
+}
+
+#[tokio::test]
+async fn failure_after_a_redirect_names_the_host_that_failed() {
+    let mirror = Mirror::start(Behaviour::RedirectsTo(free_port())).await;
+    let web = mirror.service().await;
+    upload(&web).await;
+    await_finding(&web, "speech-model-failed", "from localhost: error sending request").await;
+    mirror.switch(Behaviour::RedirectsTo(mirror.port()));
+    await_finding(&web, "speech-model-failed", "from localhost: the answer").await;
 }

@@ -38,6 +38,8 @@ pub(crate) enum Behaviour {
     /// Sends a part, and then only a few bytes per second.
     Slows,
     IgnoresRanges,
+    /// Redirects to this port of `localhost`.
+    RedirectsTo(u16),
 }
 
 struct Shared {
@@ -70,7 +72,11 @@ impl Mirror {
     /// Starts a service that gets `tiny` from this mirror.
     pub(crate) async fn service(&self) -> WebService {
         let endpoint = format!("{}/hub/", self.origin);
-        service("tiny", |program| program.env("HF_ENDPOINT", endpoint).env("NO_PROXY", "127.0.0.1")).await
+        service("tiny", |program| program.env("HF_ENDPOINT", endpoint).env("NO_PROXY", "127.0.0.1,localhost")).await
+    }
+
+    pub(crate) fn port(&self) -> u16 {
+        self.origin.rsplit(':').next().unwrap().parse().unwrap()
     }
 
     /// Changes the behaviour, and forgets the requests so far.
@@ -100,6 +106,9 @@ async fn answer(State(shared): State<Arc<Mutex<Shared>>>, Path(file): Path<Strin
     let mut content = tokio::fs::read(speech_model_dir().join(&file)).await.unwrap();
     match behaviour {
         Behaviour::Unavailable => return StatusCode::SERVICE_UNAVAILABLE.into_response(),
+        Behaviour::RedirectsTo(port) => {
+            return Redirect::temporary(&format!("http://localhost:{port}/nothing")).into_response();
+        }
         Behaviour::ShowsPage => return "<h1>Please sign in</h1>".into_response(),
         Behaviour::IgnoresRanges => return content.into_response(),
         Behaviour::Corrupts if file == WEIGHTS => content[PART_BYTES] ^= 1,
