@@ -48,6 +48,7 @@ use triton_metadata::{journal::Journal, membership::Membership, store::Store};
 use triton_ring::Ring;
 
 use crate::{
+    changes::rejoin::Rejoiner,
     cluster_records::Records,
     nodes::{announce::Announcer, node_health::HealthBoard},
     planning::observe::KeptOutlook,
@@ -185,6 +186,7 @@ impl Cluster {
             run(RestoredLayout::new(self.clone()), stop.clone()),
             run(Migrator::new(self.clone()), stop.clone()),
             run(NodeReplacer::new(self.clone()), stop.clone()),
+            run(Rejoiner::new(self.clone()), stop.clone()),
             run(OrphanSearch::new(self.clone()), stop.clone()),
             run(Repairer::new(self.clone(), ring), stop),
         );

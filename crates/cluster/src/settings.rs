@@ -19,6 +19,8 @@ pub struct ClusterSettings {
     pub replace_after: Option<Duration>,
     /// The minimum time between two replacements or returns of one node.
     pub replace_interval_min: Duration,
+    /// An empty node takes the place of the node at its address after this time; `None` disables this.
+    pub rejoin_after: Option<Duration>,
     /// The time between two searches for blobs that no metadata refers to.
     pub orphan_interval: Duration,
     /// The minimum age of such a blob before it is moved aside.

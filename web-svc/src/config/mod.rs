@@ -224,6 +224,11 @@ pub struct Config {
     /// Other nodes replace a storage node that is down for this long, in seconds; 0 for never
     #[arg(long, env = "TRITON_REPLACE_AFTER_SECONDS", default_value_t = 900, value_name = "SECONDS")]
     pub replace_after_seconds: u64,
+    /// An empty storage node takes the place of the node at its address after this time, if the others have all content;
+    /// at most 86400, and 0 for never
+    #[arg(long, env = "TRITON_REJOIN_EMPTY_AFTER_SECONDS", default_value_t = 0, value_name = "SECONDS",
+          value_parser = clap::value_parser!(u64).range(..=24 * 3600))]
+    pub rejoin_empty_after_seconds: u64,
     /// How often the replicas of each partition are compared, and repaired if they differ, in seconds
     #[arg(long, env = "TRITON_REPAIR_INTERVAL_SECONDS", default_value_t = 10, value_name = "SECONDS",
           value_parser = clap::value_parser!(u64).range(1..=24 * 3600))]
@@ -356,6 +361,7 @@ impl Config {
             bootstrap_timeout: BOOTSTRAP_TIMEOUT,
             replace_after: Some(replace_after).filter(|time| !time.is_zero()),
             replace_interval_min: replace_after.max(REPLACE_INTERVAL_MIN),
+            rejoin_after: Some(Duration::from_secs(self.rejoin_empty_after_seconds)).filter(|time| !time.is_zero()),
             orphan_interval: Duration::from_secs(self.orphan_interval_seconds),
             orphan_age: Duration::from_secs(self.orphan_age_seconds),
             copy_bytes_per_second: NonZeroU64::new(self.rebalance_bytes_per_second),

@@ -7,5 +7,6 @@ pub mod change_plan;
 pub(crate) mod loss;
 mod machine_request;
 pub mod node_request;
+pub(crate) mod rejoin;
 pub mod staged;
 mod tls_check;

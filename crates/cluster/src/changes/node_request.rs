@@ -153,7 +153,7 @@ impl Cluster {
     }
 
     /// Asks a new node for its id. A known node keeps its settings, and a new disk gets those of the former one.
-    async fn identify_node(&self, state: &State, new: NewNode) -> Result<LayoutNode, ClusterError> {
+    pub(super) async fn identify_node(&self, state: &State, new: NewNode) -> Result<LayoutNode, ClusterError> {
         let layout = state.layout.value.write_layout();
         let at_same_address = layout.nodes.iter().rfind(|node| node.url == new.url).cloned();
         // Otherwise, a new node would get its share of an encrypted cluster in plain text.

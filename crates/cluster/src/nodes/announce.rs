@@ -14,7 +14,7 @@ use triton_api::{
     rest::{
         cluster::NodeHealth,
         layout::{LayoutNode, LayoutRecord},
-        storage::{NodeInfo, PartitionDigest},
+        storage::{DiskState, NodeInfo, PartitionDigest},
     },
 };
 use triton_http::MigrationStep;
@@ -82,7 +82,8 @@ impl Announcer {
                     "another node answers at the address of this node: check its configuration, or run `tritonctl node \
                      add` if its disk was replaced"
                 );
-                Err(Miss::OtherNode(info.id))
+                let is_unused = info.epoch.is_none() && info.is_empty() && info.disk == DiskState::Ok;
+                Err(if is_unused { Miss::EmptyNode(info.id) } else { Miss::OtherNode(info.id) })
             }
             Ok(Err(error)) => {
                 tracing::debug!(node.id = %node.id, %error, "a node does not answer");

@@ -30,6 +30,8 @@ pub(crate) enum Miss {
     WrongSecret,
     /// This node answers at the address.
     OtherNode(NodeId),
+    /// The same, and that node is writable, has no content, and was never part of a cluster.
+    EmptyNode(NodeId),
 }
 
 /// The known state of a node.
@@ -47,6 +49,8 @@ pub(crate) struct NodeStatus {
     pub(crate) info: Option<NodeInfo>,
     /// The result of the last probe, if it failed.
     pub(crate) miss: Option<Miss>,
+    /// The time since which all probes have failed in this way.
+    miss_since: Option<Instant>,
 }
 
 impl NodeStatus {
@@ -70,6 +74,12 @@ impl NodeStatus {
         }
     }
 
+    /// The empty node that has answered all probes of this node for at least `time`.
+    pub(crate) fn empty_node_for(&self, time: Duration) -> Option<NodeId> {
+        let Some(Miss::EmptyNode(id)) = self.miss else { return None };
+        (self.miss_since?.elapsed() >= time).then_some(id)
+    }
+
     fn after_probe(self, answer: Result<NodeInfo, Miss>) -> Self {
         let answered = answer.is_ok();
         let is_new_series = self.started.is_none() || answered != (self.misses == Some(0));
@@ -83,10 +93,13 @@ impl NodeStatus {
                 started,
                 info: answer.ok(),
                 miss: None,
+                miss_since: None,
             };
         }
         let misses = Some(self.misses.unwrap_or(0).saturating_add(1));
-        Self { misses, answers: 0, since, started, info: self.info, miss: answer.err() }
+        let miss = answer.err();
+        let miss_since = if miss == self.miss { self.miss_since } else { Some(Instant::now()) };
+        Self { misses, answers: 0, since, started, info: self.info, miss, miss_since }
     }
 }
 
@@ -174,6 +187,24 @@ mod tests {
         for expected in [NodeHealth::Suspect, NodeHealth::Suspect, NodeHealth::Down, NodeHealth::Down] {
             status = status.after_probe(Err(Miss::Silence));
             assert_eq!(status.health(), expected);
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn only_the_time_of_the_same_empty_node_counts() {
+        let minute = Duration::from_secs(60);
+        let id = NodeId::from_u128(1);
+        let mut status = NodeStatus::default();
+        for (miss, expected) in [
+            (Miss::OtherNode(id), None),
+            (Miss::OtherNode(id), None),
+            (Miss::EmptyNode(NodeId::from_u128(2)), None),
+            (Miss::EmptyNode(id), None),
+            (Miss::EmptyNode(id), Some(id)),
+        ] {
+            status = status.after_probe(Err(miss));
+            assert_eq!(status.empty_node_for(minute), expected, "{miss:?}");
+            tokio::time::advance(minute).await;
         }
     }
 

@@ -163,7 +163,7 @@ fn node_of(record: &LayoutRecord, node: &LayoutNode, board: &HealthBoard) -> Nod
         machine: None,
         same_disk_as: None,
         wrong_secret: status.miss == Some(Miss::WrongSecret),
-        found_instead: if let Some(Miss::OtherNode(id)) = status.miss { Some(id) } else { None },
+        found_instead: if let Some(Miss::OtherNode(id) | Miss::EmptyNode(id)) = status.miss { Some(id) } else { None },
         used_bytes: info.as_ref().map_or(0, |info| info.used_bytes),
         capacity_bytes: info.as_ref().map_or(0, |info| info.capacity_bytes),
         free_bytes: info.as_ref().map(|info| info.free_bytes),

@@ -107,18 +107,27 @@ impl Decision {
         if state == NodeState::Down {
             check_enough_others(situation, self.nodes())?;
         }
-        if !situation.knows_sizes() {
-            return Err(Obstacle::Counting);
-        }
-        let proposed = planner::propose(situation, &staged, Purpose::Automatic(margin));
-        let Some(proposal) = proposed.map_err(|_| Obstacle::TooFewNodes)? else { return Ok(None) };
-        if !planner::silent_receivers(situation, &proposal).is_empty() {
-            return Err(Obstacle::TooFewNodes);
-        }
-        match planner::missing_bytes(situation, &proposal, margin) {
-            0 => Ok(Some(proposal)),
-            bytes => Err(Obstacle::NoRoom(bytes)),
-        }
+        plan_automatic(situation, &staged, margin)
+    }
+}
+
+/// The layout for changes that no operator has checked, if it fits; `None` if it changes nothing.
+pub(crate) fn plan_automatic(
+    situation: &Situation,
+    staged: &StagedLayout,
+    margin: Margin,
+) -> Result<Option<Proposal>, Obstacle> {
+    if !situation.knows_sizes() {
+        return Err(Obstacle::Counting);
+    }
+    let proposed = planner::propose(situation, staged, Purpose::Automatic(margin));
+    let Some(proposal) = proposed.map_err(|_| Obstacle::TooFewNodes)? else { return Ok(None) };
+    if !planner::silent_receivers(situation, &proposal).is_empty() {
+        return Err(Obstacle::TooFewNodes);
+    }
+    match planner::missing_bytes(situation, &proposal, margin) {
+        0 => Ok(Some(proposal)),
+        bytes => Err(Obstacle::NoRoom(bytes)),
     }
 }
 
@@ -180,7 +189,8 @@ fn is_interval_over(entry: &Replacement, delays: ReplacementDelays, now: Timesta
     now.duration_since(last) >= interval_min
 }
 
-fn is_locked(situation: &Situation) -> bool {
+/// Returns true if a migration runs that must not be changed automatically.
+pub(crate) fn is_locked(situation: &Situation) -> bool {
     situation.migration.as_ref().is_some_and(|running| running.paused)
         || (situation.copying().is_some() && !situation.can_replan)
 }

@@ -186,3 +186,37 @@ async fn returning_node_ends_its_unfinished_replacement() {
         web.ring.read_all(key, 10).await.unwrap();
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn empty_node_rejoins_only_while_the_others_have_everything() {
+    let (dir, mut nodes) = (tempfile::tempdir().unwrap(), start_nodes(3).await);
+    let settings = ClusterSettings { rejoin_after: Some(Duration::from_millis(1)), ..quick_settings() };
+    let web = WebService::start(&dir, settings, &urls(&nodes)).await;
+    let content = web.write_blobs(10, 2000).await;
+    let stays_outside = async |node: &Node| {
+        eventually(DEADLINE, || async {
+            web.cluster.nodes().await.unwrap().iter().any(|known| known.found_instead == Some(node.id))
+        })
+        .await;
+        tokio::time::sleep(Duration::from_millis(200)).await;
+        assert!(triton_http::background::run_round("let empty nodes rejoin").await);
+        assert_eq!(web.cluster.layout().borrow().node(node.id), None);
+    };
+    nodes[1].kill();
+    let first_disk = nodes[0].mount(tempfile::tempdir().unwrap()).await;
+    let second_disk = nodes[1].mount(tempfile::tempdir().unwrap()).await;
+    stays_outside(&nodes[0]).await;
+
+    nodes[1].mount(second_disk).await;
+    wait_for_state(&web, nodes[0].id, NodeState::Active).await;
+    assert_eq!(content.missing_copies(&web).await, Vec::<String>::new());
+    assert_eq!(web.cluster.nodes().await.unwrap().len(), 3);
+
+    // The disk that had only failed to mount has missed a delete.
+    let deleted = content.blobs.keys().next().unwrap();
+    web.ring.delete(deleted).await.unwrap();
+    nodes[0].mount(first_disk).await;
+    stays_outside(&nodes[0]).await;
+    assert!(web.ring.read_all(deleted, 1 << 20).await.is_err());
+    assert!(nodes[0].blobs().await >= 9);
+}

@@ -96,9 +96,14 @@ impl Node {
 
     /// Starts again with an empty directory, at the same address but with a new id.
     pub(crate) async fn replace_disk(&mut self) {
-        self.kill();
-        self.dir = tempfile::tempdir().unwrap();
+        self.mount(tempfile::tempdir().unwrap()).await;
+    }
+
+    /// Starts again with this directory, and returns the former one.
+    pub(crate) async fn mount(&mut self, dir: TempDir) -> TempDir {
+        let former = std::mem::replace(&mut self.dir, dir);
         self.restart().await;
+        former
     }
 
     pub(crate) fn move_to_another_port(&mut self) {
@@ -140,6 +145,7 @@ pub(crate) fn default_settings() -> ClusterSettings {
         bootstrap_timeout: Duration::from_secs(30),
         replace_after: Some(Duration::from_secs(900)),
         replace_interval_min: Duration::from_secs(900),
+        rejoin_after: None,
         orphan_interval: Duration::from_secs(6 * 60 * 60),
         orphan_age: Duration::from_secs(24 * 60 * 60),
         copy_bytes_per_second: None,

@@ -256,7 +256,7 @@ const LEADER: Group = Group {
         counter(
             "triton_cluster_replacements_total",
             &["what"],
-            "Automatic changes: `replace` for a node that stayed down, `take_back` for one that returned",
+            "Automatic changes: `replace` for a node that stayed down, `take_back` for one that returned, `rejoin` for an empty one",
         ),
         counter("triton_orphan_runs_total", &["outcome"], "Searches for orphans that were `complete` or `skipped`"),
         gauge("triton_orphans_sighted", &[], "Orphans that the last complete search found"),
