@@ -5,7 +5,7 @@ use triton_api::{
     NodeId, NodeUrl, Page,
     rest::{
         cluster::{NewNode, Node, NodeChange},
-        layout::PARTITIONS,
+        layout::{NodeState, PARTITIONS},
         rebalance::{ApplyRequest, LossQuery, RebalancePlan},
         storage::DiskState,
     },
@@ -39,6 +39,9 @@ pub(crate) enum NodeCommand {
         #[arg(long, value_name = "on|off", value_parser = BoolishValueParser::new(), hide_possible_values = true)]
         #[arg(num_args = 0..=1, default_missing_value = "on")]
         tls: Option<bool>,
+        /// Succeed without a change if the cluster has a node at this address, even a drained or silent one
+        #[arg(long)]
+        if_missing: bool,
         #[command(flatten)]
         options: ChangeOptions,
     },
@@ -102,13 +105,9 @@ pub(crate) struct ChangeOptions {
 pub(crate) async fn run(session: &Session, command: NodeCommand) -> Result<(), Failure> {
     match command {
         NodeCommand::List => session.output.show(&session.client.nodes().await?, render),
-        NodeCommand::Add { url, zone, weight, tls, options } => {
+        NodeCommand::Add { url, zone, weight, tls, if_missing, options } => {
             let new = NewNode { url, zone, weight, tls };
-            if options.dry_run {
-                return show_plan(session, &session.client.plan_add_node(&new).await?);
-            }
-            let node = session.client.add_node(&new).await?;
-            apply_change(session, node, &options).await
+            if if_missing { add_if_missing(session, &new, &options).await } else { add(session, &new, &options).await }
         }
         NodeCommand::Set { node, zone, weight, tls, options } => {
             let (id, change) = (node_ref::resolve(session, &node).await?, NodeChange { zone, weight, tls });
@@ -137,6 +136,25 @@ pub(crate) async fn run(session: &Session, command: NodeCommand) -> Result<(), F
             remove(session, id, force, apply).await
         }
     }
+}
+
+async fn add(session: &Session, new: &NewNode, options: &ChangeOptions) -> Result<(), Failure> {
+    if options.dry_run {
+        return show_plan(session, &session.client.plan_add_node(new).await?);
+    }
+    let node = session.client.add_node(new).await?;
+    apply_change(session, node, options).await
+}
+
+async fn add_if_missing(session: &Session, new: &NewNode, options: &ChangeOptions) -> Result<(), Failure> {
+    // An interrupted command may have staged the node without applying the change.
+    let is_only_staged = |node: &Node| node.staged && node.partitions == 0 && node.state == NodeState::Active;
+    let nodes = session.client.nodes().await?.items;
+    let Some(node) = nodes.iter().rfind(|node| node.url == new.url && !is_only_staged(node)) else {
+        return add(session, new, options).await;
+    };
+    session.output.note(&format!("The cluster already has a node at {}. Nothing was changed.", node.url));
+    session.output.show(node, |node| render_nodes(std::slice::from_ref(node)))
 }
 
 pub(super) fn show_plan(session: &Session, plan: &RebalancePlan) -> Result<(), Failure> {

@@ -1,6 +1,6 @@
 //! `tritonctl user`.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand, ValueEnum};
 use triton_api::{
@@ -51,6 +51,9 @@ pub(crate) enum UserCommand {
         /// The address for mails
         #[arg(long, value_name = "ADDRESS")]
         email: Option<String>,
+        /// Add the person only as the first administrator. If the site is already set up, succeed without a change
+        #[arg(long)]
+        if_first: bool,
     },
     /// Change a person
     Set {
@@ -207,14 +210,14 @@ impl From<RoleName> for Role {
 pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), Failure> {
     match command {
         UserCommand::List { text } => session.output.show(&session.client.users(&text).await?, render),
-        UserCommand::Add { name, role, groups, display_name, password_file, email } => {
-            let password = Some(password_input::read_new(password_file.as_deref())?);
-            let new = NewUser { name, password, display_name, role: role.into(), groups, email };
-            session.output.show(&session.client.add_user(&new).await?, render_one)?;
-            if new.role == Role::Admin {
-                super::site_command::advise_on_audience(session).await;
+        UserCommand::Add { name, role, groups, display_name, password_file, email, if_first } => {
+            let new = NewUser { name, password: None, display_name, role: role.into(), groups, email };
+            let password_file = password_file.as_deref();
+            if if_first {
+                add_if_first(session, new, password_file).await
+            } else {
+                add(session, new, password_file).await
             }
-            Ok(())
         }
         UserCommand::Set { name, changes } => {
             let user = find(session, &name).await?;
@@ -279,6 +282,31 @@ pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), F
             remove(session, &name, Removal { erase_name, trash_videos }).await
         }
     }
+}
+
+async fn add(session: &Session, mut new: NewUser, password_file: Option<&Path>) -> Result<(), Failure> {
+    new.password = Some(password_input::read_new(password_file)?);
+    session.output.show(&session.client.add_user(&new).await?, render_one)?;
+    if new.role == Role::Admin {
+        super::site_command::advise_on_audience(session).await;
+    }
+    Ok(())
+}
+
+/// Asks for the state of the site and not for the name, so that a repeat does not bring back a removed person.
+async fn add_if_first(session: &Session, new: NewUser, password_file: Option<&Path>) -> Result<(), Failure> {
+    if new.role != Role::Admin {
+        return Err(Failure::Usage("The first person must be an administrator. Add --role admin.".to_owned()));
+    }
+    if session.client.session().await?.needs_setup {
+        let added = add(session, new, password_file).await;
+        // The same command may have succeeded elsewhere in the meantime.
+        if added.is_ok() || session.client.session().await?.needs_setup {
+            return added;
+        }
+    }
+    session.output.note("The site already has an administrator. Nothing was changed.");
+    Ok(())
 }
 
 async fn export(session: &Session, name: Option<&str>, target: &Target) -> Result<(), Failure> {
