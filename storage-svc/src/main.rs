@@ -8,7 +8,7 @@ use tokio_util::sync::CancellationToken;
 use triton_http::{
     monitoring::{metrics, telemetry, trace_export::TraceExport},
     private,
-    server::shutdown,
+    server::shutdown::Signals,
 };
 
 /// A storage node of TritonTube: immutable blobs over HTTP
@@ -34,19 +34,21 @@ async fn main() -> anyhow::Result<()> {
     let config = storage_svc::Config { commit: triton_version::commit!(), ..cli.node.config()? };
     let _traces = TraceExport::start("storage-svc", storage_svc::shown_machine(config.machine.as_deref()));
     let stop = CancellationToken::new();
-    // Poll this before the node listens, so that a signal stops the node cleanly as soon as clients can reach it.
-    let mut signal = std::pin::pin!(shutdown::signal());
+    let mut signals = Signals::listen().context("cannot wait for signals")?;
     let running = tokio::select! {
-        biased;
-        // The node has not answered any request yet, so it can exit at once.
-        signal = &mut signal => return signal.map(drop).context("cannot wait for signals"),
+        // The node has answered only probes so far, so it has nothing to finish.
+        _ = signals.receive() => return Ok(()),
         running = storage_svc::serve(config, stop.clone()) => running?,
     };
     writeln!(std::io::stdout(), "storage-svc listens on http://{}", running.address())?;
-    let signal = signal.await.context("cannot wait for signals")?;
+    let signal = signals.receive().await;
     tracing::info!(signal, node.id = %running.id(), "stopping");
-    stop.cancel();
-    let drained = running.stopped().await;
+    let state = running.stop_state();
+    let drain = Box::pin(async {
+        stop.cancel();
+        running.stopped().await
+    });
+    let drained = signals.stop(state, cli.node.stop.delay(), drain).await;
     tracing::info!(%drained, "stopped");
     Ok(())
 }

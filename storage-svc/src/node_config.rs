@@ -4,10 +4,10 @@ use std::{net::SocketAddr, num::NonZeroU64, path::PathBuf, time::Duration};
 
 use clap::builder::BoolishValueParser;
 use triton_api::secret::ClusterSecret;
-use triton_http::signature::{SecretArgs, SecretError};
-
-/// How long running requests may continue after a stop.
-const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
+use triton_http::{
+    server::shutdown::{DRAIN_TIMEOUT, StopArgs},
+    signature::{SecretArgs, SecretError},
+};
 
 /// The settings of a node, for programs that embed one.
 #[derive(Debug, Clone)]
@@ -94,6 +94,9 @@ pub struct Args {
     cache_bytes: Option<u64>,
     #[command(flatten)]
     secret: SecretArgs,
+    /// The times of a stop.
+    #[command(flatten)]
+    pub stop: StopArgs,
 }
 
 impl Args {
@@ -107,6 +110,7 @@ impl Args {
             pull_bytes_per_second: self.pull_bytes_per_second,
             scrub_bytes_per_second: self.scrub_bytes_per_second,
             cache_bytes: self.cache_bytes,
+            drain_timeout: self.stop.drain_timeout(),
             ..Config::new(&self.dir, self.listen)
         })
     }

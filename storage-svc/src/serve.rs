@@ -9,11 +9,13 @@ use triton_api::{
     client::{Caller, ClientError},
 };
 use triton_http::{
+    Service,
     monitoring::trace,
     private,
     rate_limit::RateLimit,
     server::{
         listener::{BindError, Drained, bind},
+        shutdown::StopState,
         tls::CertificateError,
     },
     signature::{SecretError, check_listen},
@@ -66,6 +68,7 @@ pub enum StartError {
 pub struct Running {
     address: SocketAddr,
     id: NodeId,
+    stop_state: StopState,
     task: AbortOnDropHandle<Drained>,
 }
 
@@ -78,6 +81,11 @@ impl Running {
     /// The node's id, which is kept in its data directory.
     pub fn id(&self) -> NodeId {
         self.id
+    }
+
+    /// The state through which a signal fails the node's health checks.
+    pub fn stop_state(&self) -> StopState {
+        self.stop_state.clone()
     }
 
     /// Waits until the node has stopped. To stop it, cancel the token given to [`serve`].
@@ -99,6 +107,9 @@ pub async fn serve(config: Config, stop: CancellationToken) -> Result<Running, S
     let guard = Guard::new(config.secret.as_ref(), config.own_secret_file.as_deref())?;
     let listener = bind(config.listen_flag, config.listen).await?;
     let address = listener.local_addr().map_err(StartError::Address)?;
+    let starting = config.secret.iter().try_fold(Service::starting(), http::encryption::with_tls)?;
+    let serving = triton_http::server::listener::serve(listener, starting.clone(), stop.clone(), config.drain_timeout);
+    let serving = AbortOnDropHandle::new(tokio::spawn(serving));
     let (dir, reserve_bytes) = (config.dir, config.reserve_bytes);
     let store = blocking::run(move || open(&dir, reserve_bytes)).await?;
     let caller = Caller::new(config.secret.clone(), trace::outgoing)?;
@@ -109,18 +120,18 @@ pub async fn serve(config: Config, stop: CancellationToken) -> Result<Running, S
     let pull_rate_limit = RateLimit::new(config.pull_bytes_per_second);
     let node = Node::new(store.clone(), cache, caller, pull_rate_limit, background, config.commit, config.machine);
     let mut service = http::service(node.clone(), guard, address);
-    if let Some(secret) = &config.secret {
-        service = http::encryption::with_tls(service, secret, config.requires_tls)?;
+    if config.requires_tls {
+        service = http::encryption::requiring_tls(service);
     }
+    let stop_state = starting.finish_start(service);
     let tasks = background_tasks::BackgroundTasks { node, scrub_bytes_per_second: config.scrub_bytes_per_second };
     let task = tokio::spawn(async move {
-        let serving = triton_http::server::listener::serve(listener, service, stop.clone(), config.drain_timeout);
-        let (drained, ()) = tokio::join!(serving, tasks.run(stop));
+        let (drained, ()) = tokio::join!(blocking::finish(serving), tasks.run(stop));
         background_tasks::save_uptime(store.clone()).await;
         background_tasks::save_ledger(store, None).await;
         drained
     });
-    Ok(Running { address, id, task: AbortOnDropHandle::new(task) })
+    Ok(Running { address, id, stop_state, task: AbortOnDropHandle::new(task) })
 }
 
 /// Opens the store. Counts its blobs right away if there are few.

@@ -143,6 +143,8 @@ pub struct AppParts {
     pub(crate) page_files: PageFiles,
     /// Stops all tasks that would otherwise run forever.
     pub shutdown: CancellationToken,
+    /// Follows `shutdown` after the last request. It stops the work that running requests need.
+    pub(crate) requests_ended: CancellationToken,
 }
 
 impl App {
@@ -150,7 +152,7 @@ impl App {
     #[must_use]
     pub fn in_term(&self, term: Term, ended: CancellationToken) -> Self {
         let journal = Arc::new(Fenced::new(Arc::clone(&self.journal), term));
-        Self(Arc::new(AppParts { journal, shutdown: ended, ..AppParts::clone(self) }))
+        Self(Arc::new(AppParts { journal, shutdown: ended.clone(), requests_ended: ended, ..AppParts::clone(self) }))
     }
 
     /// The pipeline for probes and plans. All processes have to understand their results.

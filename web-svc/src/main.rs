@@ -9,7 +9,7 @@ use clap::{CommandFactory as _, FromArgMatches as _};
 use triton_http::{
     monitoring::{metrics, telemetry, trace_export::TraceExport},
     private,
-    server::shutdown,
+    server::shutdown::Signals,
 };
 use triton_media::sandbox;
 use web_svc::{
@@ -65,7 +65,12 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     if let Some(report) = service::run_command(config).await? {
         return Ok(write!(std::io::stdout(), "{report}")?);
     }
-    let running = service::start(config).await?;
+    let mut signals = Signals::listen().context("cannot wait for signals")?;
+    let running = tokio::select! {
+        // The service has answered only probes so far. Returning would wait for the threads that load its data.
+        _ = signals.receive() => std::process::exit(0),
+        running = service::start(config) => running?,
+    };
     let name = if config.role == Some(Role::Worker) { "web-svc worker" } else { "web-svc" };
     let addresses = [
         ("http", Some(running.address())),
@@ -76,13 +81,17 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     let lines = addresses.map(|(scheme, address)| address.map(|at| format!("{name} listens on {scheme}://{at}\n")));
     // One write, because a script may close the pipe after the first line.
     std::io::stdout().write_all(lines.into_iter().flatten().collect::<String>().as_bytes())?;
-    // The branch that loses is not resumed.
-    let signal = tokio::select! {
-        signal = shutdown::signal() => signal.context("cannot wait for signals")?,
-        failure = running.failure() => return Err(failure.into()),
+    let failure = running.failure();
+    let stopped = async {
+        let signal = signals.receive().await;
+        tracing::info!(signal, "stopping");
+        signals.stop(running.stop_state(), config.stop.delay(), Box::pin(running.stop())).await
     };
-    tracing::info!(signal, "stopping");
-    let drained = running.stop().await;
+    // The branch that loses is not resumed.
+    let drained = tokio::select! {
+        drained = stopped => drained,
+        failure = failure => return Err(failure.into()),
+    };
     tracing::info!(%drained, "stopped");
     Ok(())
 }

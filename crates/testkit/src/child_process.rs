@@ -178,9 +178,14 @@ impl Process {
 
     /// Terminates the process (SIGTERM) and waits for its end.
     pub fn terminate(&mut self, deadline: Duration) -> ExitStatus {
+        self.ask_to_stop();
+        self.wait(deadline)
+    }
+
+    /// Sends SIGTERM without waiting.
+    pub fn ask_to_stop(&self) {
         self.is_running.store(false, Ordering::Relaxed);
         self.signal(Signal::TERM);
-        self.wait(deadline)
     }
 
     /// Suspends the process (SIGSTOP). It answers nothing, but its connections stay open.

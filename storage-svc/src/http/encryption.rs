@@ -5,30 +5,24 @@ use triton_api::{ProblemType, node_authority::NodeAuthority, secret::ClusterSecr
 use triton_http::{
     ApiError, Service,
     server::{
+        health_routes::is_for_monitoring,
         layers,
         tls::{CertificateError, ServerCertificate, Tls},
     },
 };
 
-/// Supervisors and Prometheus cannot verify the node's certificate. These paths need no signature, so encryption would
-/// hide nothing.
-const ALWAYS_PLAIN: [&str; 3] = ["/healthz", "/readyz", "/metrics"];
-
 const REFUSAL: &str = "This node accepts only TLS. Turn it on with `tritonctl node set URL --tls on`, or restart the \
                        node without `--require-tls` (`--node-require-tls` for web-svc).";
 
-/// Lets the service accept TLS with a new certificate, and nothing else if `is_required` is true.
-pub(crate) fn with_tls(
-    service: Service,
-    secret: &ClusterSecret,
-    is_required: bool,
-) -> Result<Service, CertificateError> {
+/// Lets the service accept TLS with a new certificate.
+pub(crate) fn with_tls(service: Service, secret: &ClusterSecret) -> Result<Service, CertificateError> {
     let (certificate, key) = NodeAuthority::of(secret)?.issue()?;
-    let service = service.with_tls(Tls::new(ServerCertificate::new(vec![certificate], &key)?));
-    if !is_required {
-        return Ok(service);
-    }
+    Ok(service.with_tls(Tls::new(ServerCertificate::new(vec![certificate], &key)?)))
+}
+
+/// Refuses plain requests, except those of supervisors and Prometheus, which cannot verify the node's certificate. Their
+/// paths need no signature, so encryption would hide nothing.
+pub(crate) fn requiring_tls(service: Service) -> Service {
     let refusal = Router::new().fallback(async || ApiError::new(ProblemType::Forbidden, REFUSAL));
-    let refusal = layers::layers(refusal, super::NAME);
-    Ok(service.with_plain_requests_diverted(refusal, |_, path| !ALWAYS_PLAIN.contains(&path)))
+    service.with_plain_requests_diverted(layers::layers(refusal, super::NAME), |_, path| !is_for_monitoring(path))
 }

@@ -147,6 +147,7 @@ async fn full_disk_refuses_writes_and_says_so() {
     let ready = node.http.get(node.url.join("/readyz")).send().await.unwrap();
     assert_eq!(problem(ready).await, (503, "unavailable".to_owned()));
     assert_eq!(node.http.get(node.url.join("/healthz")).send().await.unwrap().status(), 200);
+    assert_eq!(node.http.get(node.url.join("/trafficz")).send().await.unwrap().status(), 200);
 }
 
 #[tokio::test]

@@ -26,7 +26,7 @@ use triton_api::secret::{ClusterSecret, NODE_SECRET_FILE};
 use triton_cluster::ClusterSettings;
 use triton_http::{
     PublicUrl, monitoring::telemetry::LogArgs, public_url::PublicUrlError, request::client_address::ProxyArgs,
-    signature::SecretArgs,
+    server::shutdown::StopArgs, signature::SecretArgs,
 };
 use triton_media::sandbox::SandboxMode;
 use triton_ring::hot_cache;
@@ -252,6 +252,9 @@ pub struct Config {
     /// The secret of the cluster
     #[command(flatten)]
     pub secret: SecretArgs,
+    /// The times of a stop.
+    #[command(flatten)]
+    pub stop: StopArgs,
     /// Logging
     #[command(flatten)]
     pub log: LogArgs,

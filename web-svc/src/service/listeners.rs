@@ -1,19 +1,23 @@
 //! The sockets on which the service listens.
 
-use std::{net::SocketAddr, time::Duration};
+use std::net::SocketAddr;
 
 use futures_util::{
     FutureExt as _,
-    future::{OptionFuture, join_all},
+    future::{BoxFuture, OptionFuture, join_all},
 };
 use tokio::net::TcpListener;
-use tokio_util::{sync::CancellationToken, task::TaskTracker};
+use tokio_util::{
+    sync::CancellationToken,
+    task::{AbortOnDropHandle, TaskTracker},
+};
 use triton_api::secret::ClusterSecret;
 use triton_http::{
     Service,
     request::client_address::TrustedProxies,
     server::{
         listener::{self, Drained},
+        open_connections::OpenConnections,
         tls::Tls,
     },
     signature,
@@ -22,54 +26,76 @@ use triton_http::{
 use super::StartError;
 use crate::{
     app::App,
-    config::{RtmpAddresses, TlsSettings},
+    config::{CertificateSource, Config, RtmpAddresses, TlsSettings},
     ingest::live,
+    operation::https::Renewer,
 };
 
-/// The time for which running requests may continue after a stop.
-const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
-
+/// The ports for HTTP. They answer probes while the service starts.
 pub(super) struct Listeners {
     /// The address of `--listen`.
     pub(super) address: SocketAddr,
     pub(super) tls_address: Option<SocketAddr>,
     /// The port that other machines should use without TLS.
     pub(super) plain_port: u16,
-    plain: Vec<TcpListener>,
-    encrypted: Option<TcpListener>,
+    pub(super) certificate: Option<Tls>,
+    pub(super) connections: OpenConnections,
+    pub(super) starting: Service,
+    pub(super) serving: AbortOnDropHandle<Drained>,
 }
 
 impl Listeners {
-    pub(super) async fn bind(
-        listen: SocketAddr,
+    /// Serves all ports until `stop`.
+    pub(super) async fn start(
+        config: &Config,
         tls: Option<&TlsSettings>,
         secret: Option<&ClusterSecret>,
+        stop: &CancellationToken,
     ) -> Result<Self, StartError> {
-        let (main, address) = bind("--listen", listen, secret).await?;
-        let mut listeners =
-            Self { address, tls_address: None, plain_port: address.port(), plain: vec![main], encrypted: None };
-        let Some(tls) = tls else { return Ok(listeners) };
-        (listeners.encrypted, listeners.tls_address) = Some(bind("--tls-listen", tls.listen, secret).await?).unzip();
-        if let Some(address) = tls.plain_listen {
+        let connections = OpenConnections::new(config.audience.connection_limits());
+        let mut starting = Service::starting();
+        if config.role.is_none() {
+            starting = starting.with_client_limits(config.proxies.trusted(), connections.clone());
+        }
+        let serve = |socket, service: Service| {
+            listener::serve(socket, service, stop.clone(), config.stop.drain_timeout()).boxed()
+        };
+        let (main, address) = bind("--listen", config.listen(), secret).await?;
+        let mut ports = vec![serve(main, starting.clone())];
+        let mut encrypted = None;
+        if let Some(tls) = tls {
+            let (socket, address) = bind("--tls-listen", tls.listen, secret).await?;
+            let certificate = Renewer::first_certificate(tls).await?;
+            let port = serve(socket, starting.clone().with_tls(certificate.clone()));
+            // Other certificates are in the metadata. A handshake has to wait for them, or the client would refuse it.
+            let is_in_files = matches!(tls.source, CertificateSource::Files { .. });
+            ports.push(if is_in_files { port } else { after_start(starting.clone(), port).boxed() });
+            encrypted = Some((address, certificate));
+        }
+        let mut plain_port = address.port();
+        if let Some(address) = tls.and_then(|tls| tls.plain_listen) {
             match TcpListener::bind(address).await {
-                Ok(listener) => {
-                    listeners.plain.push(listener);
-                    listeners.plain_port = address.port();
+                Ok(socket) => {
+                    ports.push(serve(socket, starting.clone()));
+                    plain_port = address.port();
                 }
                 Err(error) => tracing::warn!(%error, "cannot listen on {address} for redirects and ACME challenges"),
             }
         }
-        Ok(listeners)
+        let (tls_address, certificate) = encrypted.unzip();
+        let serving = AbortOnDropHandle::new(tokio::spawn(serve_all(ports)));
+        Ok(Self { address, tls_address, plain_port, certificate, connections, starting, serving })
     }
+}
 
-    pub(super) async fn serve(self, service: Service, tls: Option<Tls>, stop: CancellationToken) -> Drained {
-        let encrypted = self.encrypted.zip(tls).map(|(listener, tls)| (listener, service.clone().with_tls(tls)));
-        let all = self.plain.into_iter().map(|listener| (listener, service.clone())).chain(encrypted);
-        let all: Vec<_> =
-            all.map(|(socket, service)| listener::serve(socket, service, stop.clone(), DRAIN_TIMEOUT)).collect();
-        let drained = join_all(all).await;
-        Drained { finished: drained.iter().map(|one| one.finished).sum(), cut: drained.iter().map(|one| one.cut).sum() }
-    }
+async fn after_start(service: Service, port: BoxFuture<'static, Drained>) -> Drained {
+    service.started().await;
+    port.await
+}
+
+async fn serve_all(ports: Vec<BoxFuture<'static, Drained>>) -> Drained {
+    let drained = join_all(ports).await;
+    Drained { finished: drained.iter().map(|one| one.finished).sum(), cut: drained.iter().map(|one| one.cut).sum() }
 }
 
 /// The ports for encoders. They need no cluster secret, because every sender has to name a stream's key.

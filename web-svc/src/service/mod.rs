@@ -22,7 +22,10 @@ use futures_util::{
     future::{LocalBoxFuture, OptionFuture},
 };
 use tokio::sync::Semaphore;
-use tokio_util::{sync::CancellationToken, task::TaskTracker};
+use tokio_util::{
+    sync::CancellationToken,
+    task::{AbortOnDropHandle, TaskTracker},
+};
 use triton_accounts::{Accounts, AccountsConfig};
 use triton_api::{
     clock,
@@ -32,7 +35,7 @@ use triton_api::{
 use triton_cluster::Cluster;
 use triton_http::{
     SiteGuard, background, process_memory,
-    server::{health_routes::Readiness, listener::Drained, open_connections::OpenConnections},
+    server::{health_routes::Readiness, listener::Drained, shutdown::StopState},
 };
 use triton_media::{Pipeline, Settings, sandbox::Sandbox};
 use triton_metadata::{
@@ -87,8 +90,9 @@ pub struct Running {
     tls_address: Option<SocketAddr>,
     rtmp_addresses: RtmpAddresses,
     stop: CancellationToken,
-    sources_stop: CancellationToken,
-    serving: tokio::task::JoinHandle<Drained>,
+    requests_ended: CancellationToken,
+    stop_state: StopState,
+    serving: AbortOnDropHandle<Drained>,
     tasks: TaskTracker,
     node: Option<Node>,
     is_on_nodes: bool,
@@ -117,7 +121,9 @@ pub fn run_command(config: &Config) -> LocalBoxFuture<'_, anyhow::Result<Option<
 
 async fn start_parts(config: &Config) -> Result<Running, StartError> {
     let (secret, tls, smtp) = (config.secret.load()?, config.tls()?, config.smtp()?.map(Arc::new));
-    let listeners = Listeners::bind(config.listen(), tls.as_ref(), secret.as_ref()).await?;
+    let stop = CancellationToken::new();
+    let requests_ended = CancellationToken::new();
+    let listeners = Listeners::start(config, tls.as_ref(), secret.as_ref(), &stop).await?;
     let rtmp = RtmpListeners::bind(config.rtmp()?).await?;
     let (address, tls_address, rtmp_addresses) = (listeners.address, listeners.tls_address, rtmp.addresses);
     dirs::make_dir(&config.data_dir)?;
@@ -126,12 +132,13 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
     let process = Uuid::now_v7();
     let metadata = Metadata::open(config, process, description(config, process)).await?;
 
-    let stop = CancellationToken::new();
     let tasks = TaskTracker::new();
     let opened = Box::pin(async {
-        let start_renewer = |tls| Renewer::start(tls, metadata.store.clone(), Arc::clone(&metadata.journal));
-        let renewer = OptionFuture::from(tls.map(start_renewer)).await.transpose()?;
-        Ok((renewer, open_storage::open(config, &metadata, secret.clone(), &tasks, &stop).await?))
+        let start_renewer =
+            |(settings, tls)| Renewer::start(settings, tls, metadata.store.clone(), Arc::clone(&metadata.journal));
+        let renewer =
+            OptionFuture::from(tls.zip(listeners.certificate.clone()).map(start_renewer)).await.transpose()?;
+        Ok((renewer, open_storage::open(config, &metadata, secret.clone(), &tasks, &requests_ended).await?))
     });
     let (renewer, (ring, cluster, node)) = match opened.await {
         Ok(opened) => opened,
@@ -147,34 +154,34 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
     let live = Live::new(config.live.settings(rtmp_addresses, config.keeps_live_frames));
     let mut app = build_app(config, &metadata, accounts, ring, sources.clone(), live, &tasks, stop.clone()).await?;
     app.smtp = smtp;
+    app.requests_ended = requests_ended.clone();
     if let Some(renewer) = renewer {
         app.https = Some(renewer.https.clone());
         tasks.spawn(background::run(renewer, stop.clone()));
     }
     let app = App(Arc::new(app));
     // Uploads that arrive during shutdown are still probed, so originals must stay readable until serving has ended.
-    let sources_stop = CancellationToken::new();
-    tasks.spawn(sources.serve(source_listener, sources_stop.clone()).boxed());
+    tasks.spawn(sources.serve(source_listener, requests_ended.clone()).boxed());
     if config.role.is_none() {
         // The last requests bring reports, too.
-        tasks.spawn(statistics::commit_until(app.clone(), sources_stop.clone()).boxed());
+        tasks.spawn(statistics::commit_until(app.clone(), requests_ended.clone()).boxed());
     }
     let readiness = readiness(&metadata, &app.ring, &cluster);
     let service = choose_service(config, &listeners, secret, readiness, &app, &cluster).await;
-    let (captions, tls) = (app.captions.clone(), app.https.clone().map(|https| https.tls));
+    let captions = app.captions.clone();
     rtmp.spawn(&tasks, &app, &config.proxies.trusted());
-    spawn_tasks(&tasks, config, app, cluster);
+    spawn_tasks(&tasks, config, app, cluster, metadata.resignation());
     if let Some(copies) = metadata.copies.clone() {
         tasks.spawn(background::run(copies, stop.clone()));
     }
-    let serving = tokio::spawn(listeners.serve(service, tls, stop.clone()));
     Ok(Running {
         address,
         tls_address,
         rtmp_addresses,
         stop,
-        sources_stop,
-        serving,
+        requests_ended,
+        stop_state: listeners.starting.finish_start(service),
+        serving: listeners.serving,
         tasks,
         node,
         is_on_nodes,
@@ -273,13 +280,14 @@ async fn build_app(
         webhooks: config.webhook_sender(),
         lti: crate::teaching::lti::Lti::default(),
         shutdown: stop,
+        requests_ended: CancellationToken::new(),
     })
 }
 
 /// A worker only reports its health. Other processes serve the whole API and the page.
 async fn choose_service(
     config: &Config,
-    &Listeners { address, plain_port, .. }: &Listeners,
+    &Listeners { address, plain_port, ref connections, .. }: &Listeners,
     secret: Option<ClusterSecret>,
     readiness: Readiness,
     app: &App,
@@ -296,22 +304,22 @@ async fn choose_service(
         tracing::warn!(?error, "cannot create the address for the first administrator");
     }
     let proxies = config.proxies.trusted();
-    let https =
-        app.https.clone().map(|https| HttpsSite { https, listen: address, plain_port, proxies: proxies.clone() });
-    let connections = OpenConnections::new(config.audience.connection_limits());
+    let https = app.https.clone().map(|https| HttpsSite { https, listen: address, plain_port, proxies });
     let watch_load = app.admission.clone().watch(connections.clone(), app.membership.clone());
     app.tasks.spawn(app.shutdown.clone().run_until_cancelled_owned(watch_load));
-    router::service(app.clone(), cluster, readiness, guard, https).with_client_limits(proxies, connections)
+    router::service(app.clone(), cluster, readiness, guard, https)
 }
 
 /// Starts the background tasks, which run until `app.shutdown`.
-fn spawn_tasks(tasks: &TaskTracker, config: &Config, app: App, cluster: Cluster) {
-    let (follower, ring, stop) = (cluster.clone(), app.ring.clone(), app.shutdown.clone());
+fn spawn_tasks(tasks: &TaskTracker, config: &Config, app: App, cluster: Cluster, resignation: CancellationToken) {
+    // A long upload outlasts the shutdown, and nodes refuse writes with an outdated layout.
+    let (follower, ring, stop) = (cluster.clone(), app.ring.clone(), app.requests_ended.clone());
     tasks.spawn(async move { follower.follow(ring, stop).await }.boxed());
     if config.role.is_none() {
         let (accounts, stop) = (app.accounts.clone(), app.shutdown.clone());
         tasks.spawn(stop.run_until_cancelled_owned(async move { accounts.check_provider().await }).boxed());
-        tasks.spawn(leader_tasks::run(app.clone(), cluster).boxed());
+        // Another process has to lead while this one finishes its requests.
+        tasks.spawn(leader_tasks::run(app.clone(), cluster).map(move |()| resignation.cancel()).boxed());
         let wake_streams = app.followers.clone().dispatch(app.store.subscribe());
         tasks.spawn(app.shutdown.clone().run_until_cancelled_owned(wake_streams));
         tasks.spawn(live::report(app.clone()).boxed());
@@ -319,9 +327,11 @@ fn spawn_tasks(tasks: &TaskTracker, config: &Config, app: App, cluster: Cluster)
         tasks.spawn(background::run(InterruptedTasks::new(app.clone()), app.shutdown.clone()));
         let (detached, cleaner) = (app.tasks.clone(), UploadCleaner(app.clone()));
         let stop = app.shutdown.clone();
+        let requests_ended = app.requests_ended.clone();
         tasks.spawn(
             async move {
                 background::run(cleaner, stop).await;
+                requests_ended.cancelled().await;
                 detached.close();
                 detached.wait().await;
             }
@@ -369,7 +379,7 @@ async fn pipeline(config: &Config, threads: u32) -> Result<Pipeline, StartError>
 }
 
 /// The service is ready if the database answers, changes can be committed, and the storage can be reached. Load
-/// balancers should use `/healthz` instead, because media can be served without the journal.
+/// balancers should use `/trafficz` instead, because media can be served without the journal.
 fn readiness(metadata: &Metadata, ring: &Ring, cluster: &Cluster) -> Readiness {
     let cluster = cluster.clone();
     let (store, journal, ring) = (metadata.store.clone(), Arc::clone(&metadata.journal), ring.clone());
@@ -396,11 +406,17 @@ async fn ready(store: Store, journal: Arc<dyn Journal>, ring: Ring, cluster: Clu
 
 impl Running {
     /// Returns if this process has to end without draining.
-    pub async fn failure(&self) -> StartError {
+    pub fn failure(&self) -> LocalBoxFuture<'static, StartError> {
         if !self.is_on_nodes {
-            std::future::pending::<()>().await;
+            return Box::pin(std::future::pending());
         }
-        open_storage::moved_to_bucket(&self.metadata.store).await
+        let store = self.metadata.store.clone();
+        Box::pin(async move { open_storage::moved_to_bucket(&store).await })
+    }
+
+    /// The state through which a signal fails the service's health checks.
+    pub fn stop_state(&self) -> StopState {
+        self.stop_state.clone()
     }
 
     /// The address on which the service listens.
@@ -443,7 +459,7 @@ impl Running {
                 Drained { finished: 0, cut: 0 }
             }
         };
-        self.sources_stop.cancel();
+        self.requests_ended.cancel();
         self.tasks.close();
         if tokio::time::timeout(WORK_TIMEOUT, self.tasks.wait()).await.is_err() {
             tracing::warn!(tasks = self.tasks.len(), "some background work did not end in time");

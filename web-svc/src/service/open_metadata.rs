@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use tokio_util::sync::CancellationToken;
 use triton_api::rest::cluster::Worker;
 use triton_metadata::{
     journal::{DiskReserve, Etcd, Journal, SqliteJournal},
@@ -62,6 +63,11 @@ impl Metadata {
                 })
             }
         }
+    }
+
+    /// Cancelling this token lets another process lead.
+    pub(crate) fn resignation(&self) -> CancellationToken {
+        self.etcd.as_ref().map(Etcd::resignation).unwrap_or_default()
     }
 
     /// Leaves the cluster and closes the store.

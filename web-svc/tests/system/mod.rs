@@ -13,6 +13,7 @@ mod mail;
 mod migration_steps;
 mod mock_site;
 mod operation;
+mod orchestration;
 mod pipeline;
 mod s3_storage;
 mod several_services;

@@ -13,10 +13,12 @@ use std::{
 };
 
 use axum::{
+    Router,
     body::Body,
     extract::ConnectInfo,
     response::{IntoResponse as _, Response},
 };
+use futures_util::TryFutureExt as _;
 use http::{HeaderValue, Request, StatusCode, Uri, header};
 use http_body::Body as _;
 use http_body_util::BodyExt as _;
@@ -79,6 +81,12 @@ pub(super) struct Connection {
     pub(super) admitted: Option<Admitted>,
 }
 
+/// The source of the router for a request.
+enum Routes {
+    Known(Router),
+    AfterStart(Arc<Service>),
+}
+
 impl Connection {
     pub(super) async fn serve(mut self, stream: TcpStream, may_wait: bool) {
         let peer = self.peer;
@@ -130,13 +138,22 @@ impl Connection {
         stream: impl AsyncRead + AsyncWrite + Unpin,
         encrypted: Option<Encrypted>,
     ) -> Result<(), Broken> {
+        let service = service_fn(|request| {
+            self.answer(request, encrypted).map_ok(|mut response| {
+                // The client reconnects through the load balancer. Closing without notice could break its next request.
+                if self.service.stop_state.has_begun() {
+                    response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
+                }
+                response
+            })
+        });
         let connection = http1::Builder::new()
             .timer(TokioTimer::new())
             .keep_alive(self.admitted.is_some())
             .header_read_timeout(HEAD_TIMEOUT)
             // Otherwise hyper copies each body for a stream without vectored writes.
             .writev(true)
-            .serve_connection(TokioIo::new(stream), service_fn(|request| self.answer(request, encrypted)));
+            .serve_connection(TokioIo::new(stream), service);
         let mut connection = pin!(connection);
         // Cancel safe: the token is, and the connection is polled further.
         tokio::select! {
@@ -150,6 +167,9 @@ impl Connection {
         let is_active = AtomicBool::new(false);
         let service = service_fn(|request| {
             is_active.store(true, Ordering::Relaxed);
+            if self.service.stop_state.has_begun() {
+                self.usage.close.cancel();
+            }
             let connections = &self.service.connections;
             let is_limited = self.admitted.is_some() && !is_for_monitoring(request.uri().path());
             let permit = connections.count_for(self.usage.client.filter(|_| is_limited));
@@ -193,18 +213,26 @@ impl Connection {
     ) -> impl Future<Output = Result<Response, Infallible>> + Send + use<> {
         let Self { service, peer, usage, admitted } = self;
         let running = usage.begin_request();
-        // Clone a router only if necessary, because all threads share its reference count.
-        let answer = match service.diversion(*peer, request.uri().path()).filter(|_| encrypted.is_none()) {
+        let answer = match service.answering(request.uri().path()) {
             _ if admitted.is_none() && !is_for_monitoring(request.uri().path()) => Ok(self.refuse(&request)),
-            Some(router) => Err(router.clone()),
-            None => service.answer_from_memory(&request).ok_or_else(|| service.router.clone()),
+            // Clone a router only if necessary, because all threads share its reference count.
+            Some(service) => match service.diversion(*peer, request.uri().path()).filter(|_| encrypted.is_none()) {
+                Some(router) => Err(Routes::Known(router.clone())),
+                None => service.answer_from_memory(&request).ok_or_else(|| Routes::Known(service.router.clone())),
+            },
+            None => Err(Routes::AfterStart(Arc::clone(service))),
         };
         let has_few_left = answer.is_err() && service.connections.has_few_left(usage.client);
-        let (answer, peer) = (answer.map_err(|router| (router, service.client(*peer, request.headers()))), *peer);
+        let (answer, peer) = (answer.map_err(|routes| (routes, service.client(*peer, request.headers()))), *peer);
         async move {
             let (router, client) = match answer {
                 Ok(response) => return Ok(response),
-                Err(routed) => routed,
+                Err((Routes::Known(router), client)) => (router, client),
+                Err((Routes::AfterStart(service), client)) => {
+                    let service = service.started().await;
+                    let diversion = service.diversion(peer, request.uri().path()).filter(|_| encrypted.is_none());
+                    (diversion.unwrap_or(&service.router).clone(), client)
+                }
             };
             let mut request = request.map(Body::new);
             request.extensions_mut().insert(ConnectInfo(peer));

@@ -2,14 +2,13 @@
 
 use std::{future::Future, pin::Pin, sync::Arc};
 
-use axum::extract::State;
+use axum::{Router, extract::State, routing::get};
 use serde::Serialize;
 use triton_api::ProblemType;
 use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 
-use crate::routes;
-use crate::{monitoring::metrics, problem_response::ApiError, request::extract::Json};
+use crate::{monitoring::metrics, problem_response::ApiError, request::extract::Json, routes};
 
 type Answer = Pin<Box<dyn Future<Output = Result<(), String>> + Send>>;
 
@@ -36,7 +35,7 @@ struct Health {
     status: &'static str,
 }
 
-/// The routes `/healthz`, `/readyz` and `/metrics`, documented under the tag `service`. They never require a signature.
+/// The health checks and `/metrics`, documented under the tag `service`. They never require a signature.
 pub fn routes<S>(readiness: Readiness) -> OpenApiRouter<S>
 where
     S: Clone + Send + Sync + 'static,
@@ -44,21 +43,68 @@ where
     OpenApiRouter::new()
         .routes(routes!(healthz))
         .routes(routes!(readyz))
+        .routes(routes!(livez))
+        .routes(routes!(trafficz))
         .routes(routes!(metrics::metrics))
         .with_state(readiness)
 }
 
 /// Returns true for the paths of [`routes`]. Supervisors may use any host name, and get through when the service is full.
 pub fn is_for_monitoring(path: &str) -> bool {
-    matches!(path, "/healthz" | "/readyz" | "/metrics")
+    is_health_check(path) || path == "/metrics"
+}
+
+/// Returns true for the paths of [`routes`] except the metrics.
+pub fn is_health_check(path: &str) -> bool {
+    matches!(path, "/healthz" | "/readyz" | "/livez" | "/trafficz")
+}
+
+/// The other two checks wait for the start. Scripts rely on their success, and load balancers take it for readiness.
+pub(super) fn answers_during_start(path: &str) -> bool {
+    matches!(path, "/livez" | "/trafficz")
+}
+
+/// Answers the health checks of a service that is starting or stopping. It has no layers, so its 503 is not counted as a
+/// server error.
+pub(super) fn out_of_service() -> Router {
+    let refuse = async || ApiError::new(ProblemType::Unavailable, "The service is starting or stopping.");
+    Router::new().route("/livez", get(livez)).fallback(refuse)
+}
+
+/// Check that the process is alive.
+///
+/// It also answers while the service starts or stops, so a supervisor can use it to decide on a restart.
+#[utoipa::path(
+    get, path = "/livez", tag = "service", operation_id = "livez",
+    responses((status = 200, description = "The process is alive.", body = Health))
+)]
+async fn livez() -> Json<Health> {
+    Json(Health { status: "ok" })
+}
+
+/// Check if a load balancer should send requests here.
+///
+/// The answer comes at once, and does not depend on other services or on free space.
+#[utoipa::path(
+    get, path = "/trafficz", tag = "service", operation_id = "trafficz",
+    responses(
+        (status = 200, description = "The service takes requests.", body = Health),
+        (status = 503, description = "The service is starting or stopping."),
+    )
+)]
+async fn trafficz() -> Json<Health> {
+    Json(Health { status: "ok" })
 }
 
 /// Check that the process is running.
 ///
-/// The answer does not depend on other services, so a supervisor can use it to decide on a restart.
+/// The answer waits until the service has started. It does not depend on other services.
 #[utoipa::path(
     get, path = "/healthz", tag = "service", operation_id = "healthz",
-    responses((status = 200, description = "The process is running.", body = Health))
+    responses(
+        (status = 200, description = "The process is running.", body = Health),
+        (status = 503, description = "The service is stopping."),
+    )
 )]
 async fn healthz() -> Json<Health> {
     Json(Health { status: "ok" })

@@ -18,6 +18,7 @@ use crate::{
         connection_limits::limited_client,
         open_connections::{Surplus, Usage},
         service::Service,
+        shutdown::StopState,
     },
 };
 
@@ -111,7 +112,7 @@ pub async fn serve(
         }
     }
     drop(listener);
-    let drained = drain(connections, drain_timeout).await;
+    let drained = drain(connections, &service.stop_state, drain_timeout).await;
     tracing::info!(finished = drained.finished, cut = drained.cut, "stopped serving");
     drained
 }
@@ -125,15 +126,20 @@ fn raise_open_files() {
     }
 }
 
-async fn drain(mut connections: JoinSet<()>, timeout: Duration) -> Drained {
+async fn drain(mut connections: JoinSet<()>, state: &StopState, timeout: Duration) -> Drained {
     let mut finished = 0;
     let all = async {
         while connections.join_next().await.is_some() {
             finished += 1;
         }
     };
-    let in_time = time::timeout(timeout, all).await.is_ok();
-    let cut = if in_time { 0 } else { connections.len() };
+    // Cancel safe: `join_next` loses nothing when dropped.
+    tokio::select! {
+        biased;
+        () = all => {}
+        () = state.drain_deadline(timeout) => {}
+    }
+    let cut = connections.len();
     connections.shutdown().await;
     Drained { finished, cut }
 }

@@ -13,6 +13,7 @@ use std::{
 
 use axum::{Router, body::HttpBody, response::Response};
 use http::{HeaderMap, Method, Request, Uri};
+use tokio::sync::SetOnce;
 
 use crate::{
     monitoring::{loggable_path::loggable_path, metrics::Meters},
@@ -21,8 +22,9 @@ use crate::{
         request_id::RequestId,
     },
     server::{
-        layers,
+        health_routes, layers,
         open_connections::{ConnectionLimits, OpenConnections},
+        shutdown::StopState,
         tls::Tls,
     },
     site::SiteGuard,
@@ -48,6 +50,9 @@ pub struct Service {
     pub(crate) connections: OpenConnections,
     pub(crate) tls: Option<Tls>,
     diverted: Option<(Router, Arc<IsDiverted>)>,
+    /// Receives the routes of a service that listens during its start.
+    started: Option<Arc<SetOnce<Self>>>,
+    pub(crate) stop_state: StopState,
 }
 
 struct FastPath {
@@ -61,7 +66,16 @@ impl From<Router> for Service {
     fn from(router: Router) -> Self {
         let connections =
             OpenConnections::new(ConnectionLimits { total: CONNECTIONS_MAX, per_client: CONNECTIONS_MAX });
-        Self { router, fast: None, proxies: None, connections, tls: None, diverted: None }
+        Self {
+            router,
+            fast: None,
+            proxies: None,
+            connections,
+            tls: None,
+            diverted: None,
+            started: None,
+            stop_state: StopState::default(),
+        }
     }
 }
 
@@ -72,6 +86,37 @@ impl fmt::Debug for Service {
 }
 
 impl Service {
+    /// A service that can listen before it has its routes. It answers the probes of orchestrators. All other requests wait
+    /// for [`Self::finish_start`].
+    pub fn starting() -> Self {
+        Self { started: Some(Arc::default()), ..health_routes::out_of_service().into() }
+    }
+
+    /// Lets `routes` answer the requests of a starting service and its clones. They keep their own TLS and limits.
+    pub fn finish_start(self, routes: Self) -> StopState {
+        if let Some(started) = self.started {
+            started.set(routes).ok();
+        }
+        self.stop_state
+    }
+
+    /// Waits for the service that has the routes.
+    pub async fn started(&self) -> &Self {
+        match &self.started {
+            Some(started) => started.wait().await,
+            None => self,
+        }
+    }
+
+    /// The service that answers this path now, or `None` if the request has to wait for the start.
+    pub(crate) fn answering(&self, path: &str) -> Option<&Self> {
+        let Some(started) = &self.started else { return Some(self) };
+        if self.stop_state.has_begun() && health_routes::is_health_check(path) {
+            return Some(self);
+        }
+        started.get().or_else(|| health_routes::answers_during_start(path).then_some(self))
+    }
+
     /// Declares that people use the service, some of them behind these proxies. This limits the connections of each
     /// client. By default, all clients are assumed to be services of the cluster, which keep many connections.
     #[must_use]

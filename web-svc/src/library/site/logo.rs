@@ -47,7 +47,7 @@ pub(crate) fn version_of(logo: &Logo) -> String {
 
 /// Encodes an uploaded picture again, and makes it the logo.
 pub(crate) async fn replace(app: &App, picture: &[u8]) -> Result<Changed, ApiError> {
-    let made = timeout(TIME_MAX, app.pipeline.logo_of_picture(picture, &app.work_dir, &app.shutdown)).await;
+    let made = timeout(TIME_MAX, app.pipeline.logo_of_picture(picture, &app.work_dir, &app.requests_ended)).await;
     let logo = made.map_err(|_| busy())?.map_err(|error| match error {
         PipelineError::Source(_) => refusal(picture),
         cause => busy().with_cause(cause),

@@ -84,13 +84,13 @@ async fn make(app: &App, id: VideoId, published: &Published, choice: Choice) -> 
     // Link previews name this size.
     let size = poster_size(published.width, published.height);
     let poster = match choice {
-        Choice::File(file) => app.pipeline.poster_of_picture(&file, size, &app.work_dir, &app.shutdown).await,
+        Choice::File(file) => app.pipeline.poster_of_picture(&file, size, &app.work_dir, &app.requests_ended).await,
         Choice::Frame(time_ms) => {
             let place = find_frame(app, id, published, time_ms, size.0).await?;
             let key = |file: &str| VideoRecord::media_file(id, published.generation, place.rendition.as_str(), file);
             let segment = segment_file(place.segment);
             let segments = [read(app, key(INIT_FILE)).await?, read(app, key(&segment)).await?];
-            app.pipeline.poster_of_frame(&place, segments, size, &app.work_dir, &app.shutdown).await
+            app.pipeline.poster_of_frame(&place, segments, size, &app.work_dir, &app.requests_ended).await
         }
     };
     poster.map_err(|error| match error {

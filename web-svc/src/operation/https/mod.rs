@@ -148,6 +148,14 @@ enum Source {
 }
 
 impl Renewer {
+    /// The certificate before the metadata is open: that of the operator's files, or else a self-signed one.
+    pub(crate) async fn first_certificate(settings: &TlsSettings) -> Result<Tls, HttpsError> {
+        Ok(Tls::new(match &settings.source {
+            CertificateSource::Files { chain, key } => own_files::certificate(chain, key).await?,
+            CertificateSource::Acme { .. } | CertificateSource::Local => local_authority::self_signed(&settings.name)?,
+        }))
+    }
+
     /// Installs the certificate, unless it has to be ordered first. Until then, a self-signed one keeps passwords
     /// encrypted, and lets administrators reach the page.
     ///
@@ -155,10 +163,10 @@ impl Renewer {
     /// A file that a flag names is unusable.
     pub(crate) async fn start(
         settings: TlsSettings,
+        tls: Tls,
         store: Store,
         journal: Arc<dyn Journal>,
     ) -> Result<Self, HttpsError> {
-        let tls = Tls::new(local_authority::self_signed(&settings.name)?);
         let https = Https { settings: Arc::new(settings), tls, state: Arc::default() };
         let mut source = match &https.settings.source {
             CertificateSource::Acme { directory, ca_file } => {

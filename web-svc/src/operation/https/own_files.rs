@@ -43,6 +43,10 @@ impl OwnFiles {
     }
 }
 
+pub(super) async fn certificate(chain: &Path, key: &Path) -> Result<ServerCertificate, HttpsError> {
+    parse(chain, key, &[read(chain).await?, read(key).await?])
+}
+
 /// A failure names the file that needs the repair.
 fn parse(chain: &Path, key: &Path, content: &[Vec<u8>; 2]) -> Result<ServerCertificate, HttpsError> {
     let blame = |path: &Path, source| HttpsError::File { path: path.to_owned(), source };

@@ -41,6 +41,8 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "setUp"
         | "healthz"
         | "readyz"
+        | "livez"
+        | "trafficz"
         | "metrics"
         | "openLink"
         | "openCollectionLink"

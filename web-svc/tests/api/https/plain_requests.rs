@@ -40,7 +40,15 @@ async fn other_machines_are_redirected_except_for_what_they_need_first() {
         }
     }
     let challenge = "/.well-known/acme-challenge/unknown";
-    for (path, status) in [("/trust", 200), ("/ca.pem", 200), ("/healthz", 200), ("/readyz", 200), (challenge, 404)] {
+    for (path, status) in [
+        ("/trust", 200),
+        ("/ca.pem", 200),
+        ("/healthz", 200),
+        ("/readyz", 200),
+        ("/livez", 200),
+        ("/trafficz", 200),
+        (challenge, 404),
+    ] {
         assert_eq!(get(2, &site.web.origin, path).await.status(), status, "{path}");
     }
 }

@@ -184,7 +184,7 @@ async fn unknown_host_names_are_refused() {
     }
     let delete = http().delete(format!("{}/api/v1/videos/{id}", web.origin)).header("host", "rebind.test");
     assert_eq!(status(delete).await, 421);
-    for path in ["/healthz", "/readyz", "/metrics"] {
+    for path in ["/healthz", "/readyz", "/livez", "/trafficz", "/metrics"] {
         assert_eq!(status(http().get(format!("{}{path}", web.origin)).header("host", "lb.example.com")).await, 200);
     }
 }

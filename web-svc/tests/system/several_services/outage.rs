@@ -35,6 +35,7 @@ async fn videos_play_without_etcd_and_writes_work_again_after_its_return() {
         assert_eq!(web.videos().await.len(), 1);
         assert!(web.text("/api/v1/videos?q=clip").await.contains(&video.id.to_string()));
         assert_eq!(http.get(format!("{}/healthz", web.origin)).send().await.unwrap().status(), 200);
+        assert_eq!(http.get(format!("{}/trafficz", web.origin)).send().await.unwrap().status(), 200);
         let ready = async || http.get(format!("{}/readyz", web.origin)).send().await.unwrap();
         eventually(SETTLE_DEADLINE, || async { ready().await.status() == 503 }).await;
         assert!(ready().await.text().await.unwrap().contains("etcd"));

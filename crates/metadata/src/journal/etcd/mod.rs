@@ -78,6 +78,7 @@ pub struct Etcd {
     membership: Membership,
     /// Ends the presence of this process, and its leadership.
     presence: CancellationToken,
+    resignation: CancellationToken,
     /// Stops following the journal.
     following: CancellationToken,
     tasks: TaskTracker,
@@ -118,7 +119,9 @@ impl Etcd {
         let journal =
             Arc::new(EtcdJournal { process, members, store, sync_status, receipts, known_processes, is_loading });
         let (own, term) = (watch::Sender::new(own), watch::Sender::new(None));
-        let role = ProcessRole { own: own.subscribe(), is_candidate, term: term.clone() };
+        let resignation = CancellationToken::new();
+        let role =
+            ProcessRole { own: own.subscribe(), is_candidate, resignation: resignation.clone(), term: term.clone() };
         let (processes, leader) = (&journal.known_processes.processes, &journal.known_processes.leader);
         let condition = watch::Sender::new(EtcdCondition::default());
         let membership =
@@ -126,7 +129,7 @@ impl Etcd {
         let upkeep = Upkeep::new(Arc::clone(&journal), settings, role.term.subscribe(), condition);
         let (presence, following) = (CancellationToken::new(), CancellationToken::new());
         let tasks = TaskTracker::new();
-        let etcd = Self { journal, membership, presence, following, tasks };
+        let etcd = Self { journal, membership, presence, resignation, following, tasks };
         etcd.spawn(role, upkeep);
         let has_records = etcd.journal.store.etcd_cluster().await?.is_some();
         match etcd.journal.catch_up(has_records).await {
@@ -176,6 +179,11 @@ impl Etcd {
     /// The living processes and the leader.
     pub fn membership(&self) -> Membership {
         self.membership.clone()
+    }
+
+    /// Cancelling this token ends the candidacy and the leadership of this process. It stays a member.
+    pub fn resignation(&self) -> CancellationToken {
+        self.resignation.clone()
     }
 
     /// Leaves the cluster, so that the other processes know immediately that this one is gone.

@@ -41,6 +41,8 @@ pub(super) struct ProcessRole {
     pub(super) own: watch::Receiver<Worker>,
     /// True if it may lead.
     pub(super) is_candidate: bool,
+    /// Ends its candidacy for good.
+    pub(super) resignation: CancellationToken,
     /// Receives its term while it leads.
     pub(super) term: watch::Sender<Option<Term>>,
 }
@@ -145,13 +147,14 @@ impl EtcdJournal {
     /// Is a candidate except during loads: they can take minutes, and the process would not learn that it is elected.
     async fn campaign(&self, role: &ProcessRole, lease: i64) -> EtcdError {
         let mut is_loading = self.is_loading.subscribe();
-        loop {
+        while !role.resignation.is_cancelled() {
             // The sender lives as long as the journal.
             is_loading.wait_for(|is_loading| !is_loading).await.map(drop).ok();
             // Cancel safe: the key of an unfinished candidacy is deleted, too.
             tokio::select! {
                 error = self.stand_for_election(role, lease) => return error,
                 () = is_loading.wait_for(|is_loading| *is_loading).map(drop) => {}
+                () = role.resignation.cancelled() => {}
             }
             role.term.send_replace(None);
             let withdraw = |mut client: Client| async move { client.delete(keys::candidate(lease), None).await };
@@ -159,6 +162,7 @@ impl EtcdJournal {
                 return error;
             }
         }
+        std::future::pending().await
     }
 
     /// Becomes a candidate, leads when it is elected, and returns when its key is gone.

@@ -30,8 +30,8 @@ pub(crate) async fn plan(app: &App, video: &VideoRecord) -> Result<Result<Plan, 
     let source = app.sources.open(file.id(video.id), file.len_bytes);
     let plan = async {
         let planner = if file.keeps_sound { app.planner().keeping_sound() } else { app.planner() };
-        let info = planner.probe(source.source(), &app.shutdown).await?;
-        planner.plan(info, source.source(), &app.shutdown).await
+        let info = planner.probe(source.source(), &app.requests_ended).await?;
+        planner.plan(info, source.source(), &app.requests_ended).await
     };
     match Box::pin(plan).await {
         Err(error) if !error.is_permanent() => {

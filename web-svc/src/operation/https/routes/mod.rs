@@ -24,15 +24,15 @@ use triton_api::{
 use triton_http::{
     ApiError, ClientAddress, PublicUrl, Service,
     request::{client_address::TrustedProxies, unread_body},
-    server::layers,
+    server::{health_routes::is_health_check, layers},
 };
 use triton_metadata::store::Store;
 
 use super::{Https, acme};
 use crate::config::CertificateSource;
 
-/// The paths that other machines may use without TLS, beside challenges.
-const PLAIN_PATHS: [&str; 4] = [route::TRUST, route::AUTHORITY, "/healthz", "/readyz"];
+/// The paths that other machines may use without TLS, beside challenges and health checks.
+const PLAIN_PATHS: [&str; 2] = [route::TRUST, route::AUTHORITY];
 
 /// A web service with HTTPS.
 #[derive(Debug)]
@@ -69,6 +69,7 @@ impl HttpsSite {
             let may_be_plain = self.is_this_machine(peer.ip())
                 || self.proxies.contain(ClientAddress::new(peer.ip()))
                 || PLAIN_PATHS.contains(&path)
+                || is_health_check(path)
                 || path.starts_with(route::CHALLENGES);
             !may_be_plain
         })

@@ -176,14 +176,15 @@ pub(super) async fn waveform(
     let (uncut, presentation) = presentation_of(&app, &video.value).await?;
     let start_ms = u64::from(piece) * WAVEFORM_PIECE_MS;
     let part_ms = start_ms..start_ms + WAVEFORM_PIECE_MS;
-    let peaks = match presentation::read_audio(&app, video.value.id, uncut.generation, &presentation, 0, part_ms)
-        .await?
-    {
-        Some((segments, part_ms)) => {
-            app.pipeline.peaks(&segments, part_ms, &app.work_dir, &app.shutdown).await.map_err(ApiError::internal)?
-        }
-        None => Vec::new(),
-    };
+    let peaks =
+        match presentation::read_audio(&app, video.value.id, uncut.generation, &presentation, 0, part_ms).await? {
+            Some((segments, part_ms)) => app
+                .pipeline
+                .peaks(&segments, part_ms, &app.work_dir, &app.requests_ended)
+                .await
+                .map_err(ApiError::internal)?,
+            None => Vec::new(),
+        };
     Ok(Json(Waveform { start_ms, interval_ms: PEAK_INTERVAL_MS, peaks }))
 }
 
