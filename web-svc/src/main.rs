@@ -6,10 +6,11 @@ use std::{io::Write as _, process::ExitCode};
 
 use anyhow::Context as _;
 use clap::{CommandFactory as _, FromArgMatches as _};
+use tokio::time::{Instant, timeout_at};
 use triton_http::{
     monitoring::{metrics, telemetry, trace_export::TraceExport},
     private,
-    server::shutdown::Signals,
+    server::shutdown::{Signals, StopArgs},
 };
 use triton_media::sandbox;
 use web_svc::{
@@ -82,17 +83,28 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     // One write, because a script may close the pipe after the first line.
     std::io::stdout().write_all(lines.into_iter().flatten().collect::<String>().as_bytes())?;
     let failure = running.failure();
-    let stopped = async {
-        let signal = signals.receive().await;
-        tracing::info!(signal, "stopping");
-        signals.stop(running.stop_state(), config.stop.delay(), Box::pin(running.stop())).await
-    };
     // The branch that loses is not resumed.
-    let drained = tokio::select! {
-        drained = stopped => drained,
-        failure = failure => return Err(failure.into()),
-    };
+    tokio::select! {
+        stopped = Box::pin(stop_after_signal(running, signals, config.stop)) => stopped,
+        failure = failure => Err(failure.into()),
+    }
+}
+
+async fn stop_after_signal(running: service::Running, mut signals: Signals, times: StopArgs) -> anyhow::Result<()> {
+    let signal = signals.receive().await;
+    let mut second_signal = Signals::listen().context("cannot wait for signals")?;
+    tracing::info!(signal, "stopping");
+    let deadline = Instant::now() + times.delay() + times.drain_timeout();
+    let listeners: Vec<_> = running.tls_address().into_iter().chain([running.address()]).collect();
+    let drained = signals.stop(running.stop_state(), times.delay(), Box::pin(running.stop())).await;
     tracing::info!(%drained, "stopped");
+    // Without a delay, no other process serves meanwhile, and a quick restart matters more.
+    if !times.delay().is_zero() {
+        tokio::select! {
+            _ = timeout_at(deadline, service::send_queues::emptied(&listeners)) => {}
+            _ = second_signal.receive() => {}
+        }
+    }
     Ok(())
 }
 

@@ -9,6 +9,7 @@ pub(crate) mod open_metadata;
 pub(crate) mod open_storage;
 pub mod recover;
 pub mod router;
+pub mod send_queues;
 
 use std::{
     fs::File,

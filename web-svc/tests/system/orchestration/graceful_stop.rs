@@ -1,6 +1,13 @@
 //! A stop first leaves the load balancer, and then finishes its requests.
 
+use std::time::Duration;
+
 use reqwest::Client;
+use tokio::{
+    io::{AsyncReadExt as _, AsyncWriteExt as _},
+    net::TcpSocket,
+    time::sleep,
+};
 use triton_api::rest::{cluster::NodeChange, rebalance::ApplyRequest};
 use triton_testkit::{Process, StorageNode, WebService, eventually};
 
@@ -52,4 +59,20 @@ async fn upload_to_a_stopping_leader_outlasts_a_new_leader_and_a_new_layout() {
     let answer = upload.finish().await;
     assert!(answer.starts_with("HTTP/1.1 20"), "{answer}");
     assert!(site.webs[leader].process.wait(SETTLE_DEADLINE).success());
+}
+
+#[tokio::test]
+async fn process_stays_until_a_slow_client_has_the_end_of_its_response() {
+    let mut web = WebService::start(&["--stop-delay-seconds=1", "--stop-timeout-seconds=3600", "--log=info"]).await;
+    let socket = TcpSocket::new_v4().unwrap();
+    socket.set_recv_buffer_size(4096).unwrap();
+    let mut connection = socket.connect(web.origin.trim_start_matches("http://").parse().unwrap()).await.unwrap();
+    connection.write_all(b"GET /docs/swagger-ui.css HTTP/1.1\r\nhost: localhost\r\n\r\n").await.unwrap();
+    connection.read_u8().await.unwrap();
+    web.process.ask_to_stop();
+    eventually(SETTLE_DEADLINE, || async { web.process.log().contains("0 cut at the deadline") }).await;
+    sleep(Duration::from_millis(500)).await;
+    assert!(!web.process.has_ended());
+    connection.read_to_end(&mut Vec::new()).await.unwrap();
+    assert!(web.process.wait(SETTLE_DEADLINE).success());
 }
