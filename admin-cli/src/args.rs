@@ -93,6 +93,8 @@ pub(crate) enum Command {
     Cluster(ClusterCommand),
     /// Check if all videos are safe; exits with 1 if something needs you
     Doctor,
+    /// Show how well videos have played in the last 24 hours
+    Playback,
     /// Manage the certificate for HTTPS: renew
     #[command(subcommand)]
     Certificate(CertificateCommand),
@@ -227,6 +229,7 @@ mod tests {
             "backup prune /mnt/backup --keep 7 --force",
             "backup restore /mnt/backup 3 --skip-damaged",
             "doctor",
+            "playback",
             "user list",
             "user add anna --role admin --password-file x",
             "user add ben --group staff --group board --display-name Ben",

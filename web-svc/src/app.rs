@@ -31,7 +31,7 @@ use crate::{
         },
     },
     messages::{mail::smtp::Smtp, webhooks::sender::Sender},
-    operation::https::Https,
+    operation::{experience::Samples, https::Https},
     teaching::{
         comments::{CommentRates, SharedThreads},
         lti::Lti,
@@ -99,6 +99,8 @@ pub struct AppParts {
     pub(crate) quota_checks: Arc<Semaphore>,
     /// Adds up the reports of players until they are committed.
     pub(crate) reports: Reports,
+    /// Keeps a sample of the reports on how well videos play.
+    pub(crate) experience: Samples,
     /// Wakes the event streams of videos.
     pub(crate) followers: Followers,
     /// Commits watch positions in batches.

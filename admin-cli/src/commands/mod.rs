@@ -19,6 +19,7 @@ pub(crate) mod metadata;
 pub(crate) mod node_command;
 mod notifications_command;
 pub(crate) mod platform_command;
+mod playback_command;
 mod poster_command;
 pub(crate) mod rebalance_command;
 pub(crate) mod search_command;
@@ -54,6 +55,7 @@ pub(crate) async fn run(session: &Session, command: Command) -> Result<(), Failu
         Command::Cluster(command) => cluster_command::run(session, command).await,
         Command::Backup(arguments) => backup::run(session, arguments).await,
         Command::Doctor => doctor_command::run(session).await,
+        Command::Playback => playback_command::run(session).await,
         Command::Metadata(command) => metadata::run(session, command).await,
         Command::User(command) => user_command::run(session, command).await,
         Command::Group(command) => group_command::run(session, command).await,

@@ -1,4 +1,4 @@
-//! Determines how much memory this process may use.
+//! Determines how much memory this process uses, and may use.
 
 use std::{
     fs,
@@ -14,17 +14,22 @@ pub fn limit_bytes() -> u64 {
     limit_bytes_under(Path::new("/")).unwrap_or(FALLBACK_BYTES)
 }
 
+/// The memory that this process occupies now, without that of its children.
+pub(crate) fn resident_bytes() -> Option<u64> {
+    field_bytes(&read(Path::new("/proc/self/status"))?, "VmRSS:")
+}
+
 /// Like [`limit_bytes`], for the files below `root`. Unreadable files are ignored.
 fn limit_bytes_under(root: &Path) -> Option<u64> {
-    let machine = read(&root.join("proc/meminfo")).and_then(|text| machine_bytes(&text));
+    let machine = read(&root.join("proc/meminfo")).and_then(|text| field_bytes(&text, "MemTotal:"));
     let groups = read(&root.join("proc/self/cgroup")).unwrap_or_default();
     let limits = groups.lines().flat_map(|line| group_limits(&root.join("sys/fs/cgroup"), line));
     limits.chain(machine).min()
 }
 
-/// Parses `MemTotal` of `/proc/meminfo`, which is in KiB.
-fn machine_bytes(meminfo: &str) -> Option<u64> {
-    let line = meminfo.lines().find_map(|line| line.strip_prefix("MemTotal:"))?;
+/// Parses a field in KiB from a file in `/proc`.
+fn field_bytes(text: &str, name: &str) -> Option<u64> {
+    let line = text.lines().find_map(|line| line.strip_prefix(name))?;
     line.trim().strip_suffix("kB")?.trim().parse::<u64>().ok()?.checked_mul(1024)
 }
 

@@ -426,6 +426,14 @@ impl RecordKey {
     /// The common prefix of these keys.
     pub const LIVE_REPORTS_PREFIX: &str = "worker/live/";
 
+    /// The experience of the viewers of one process, in the period that begins at this Unix time.
+    pub fn experience(start_seconds: i64, process: &str) -> Self {
+        Self(format!("{}{start_seconds}/{process}", Self::EXPERIENCE_PREFIX))
+    }
+
+    /// The common prefix of these keys.
+    pub const EXPERIENCE_PREFIX: &str = "worker/experience/";
+
     /// The parts of a collection's videos that a person has played.
     pub fn attendance(collection: CollectionId, user: UserId) -> Self {
         Self(format!("{}{user}", Self::attendance_prefix(collection)))

@@ -34,6 +34,8 @@ pub enum Work {
     CourseMembers,
     /// Queues the mails about notices.
     NoticeMails,
+    /// Records how well videos play.
+    Experience,
     /// Records the used space.
     Health,
     /// Checks the space of etcd, and compacts its history.
@@ -51,6 +53,7 @@ impl Work {
             Self::Tasks => "finish interrupted tasks",
             Self::CourseMembers => "check the members of courses",
             Self::NoticeMails => "mail notices",
+            Self::Experience => "record the experience",
             Self::Health => "record the health",
             Self::EtcdUpkeep => "check and compact etcd",
         }

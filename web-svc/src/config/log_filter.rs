@@ -12,7 +12,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
     ("ingest", &["jobs", "live", "speech", "uploads"]),
     ("teaching", &["comments", "lti", "people", "statistics"]),
     ("messages", &["mail", "notices", "outbox", "webhooks"]),
-    ("operation", &["backup", "https", "machines", "transfer", "upkeep"]),
+    ("operation", &["backup", "experience", "https", "machines", "transfer", "upkeep"]),
 ];
 
 /// Further earlier targets, and the modules that have their code. `http` also means the routes of every feature.

@@ -17,7 +17,7 @@ use crate::{
     library::videos::lifecycle::backlog::Backlog,
     messages::{notices::mailer::NoticeMailer, outbox::Courier},
     operation::{
-        machines::HealthRecorder,
+        machines::{HealthRecorder, QueueGauges},
         upkeep::{deletion_days::DeletionDays, janitor::Janitor, packing::Packer, recording_times::RecordingTimes},
     },
     teaching::{comments::sweep::CommentSweep, lti::members::MemberRounds, statistics::Sweeper},
@@ -26,6 +26,7 @@ use crate::{
 /// Leads whenever this process is elected, until `app.shutdown`.
 pub(crate) async fn run(app: App, cluster: Cluster) {
     metrics::gauge!("triton_leads").set(0);
+    QueueGauges::clear();
     let mut term = app.membership.term();
     loop {
         let Some(current) = term.borrow_and_update().clone() else {
@@ -77,6 +78,7 @@ async fn serve_term(app: &App, cluster: &Cluster, term: &mut watch::Receiver<Opt
         run_counted(Silences::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Finisher::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Reaper::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(QueueGauges::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(HealthRecorder::new(app.clone(), cluster.clone()), ended.clone(), panics.clone()),
         run_counted(ExpiredRecords::new(app.store.clone(), Arc::clone(&app.journal)), ended.clone(), panics.clone()),
     );

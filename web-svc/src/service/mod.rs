@@ -71,7 +71,10 @@ use crate::{
             watch_positions::PositionWriter,
         },
     },
-    operation::https::{Renewer, routes::HttpsSite},
+    operation::{
+        experience,
+        https::{Renewer, routes::HttpsSite},
+    },
     service::{move_storage::move_storage, recover::recover},
     teaching::{
         comments::{CommentRates, SharedThreads},
@@ -165,6 +168,7 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
     tasks.spawn(sources.serve(source_listener, requests_ended.clone()).boxed());
     if config.role.is_none() {
         // The last requests bring reports, too.
+        tasks.spawn(experience::record_until(app.clone(), requests_ended.clone()).boxed());
         tasks.spawn(statistics::commit_until(app.clone(), requests_ended.clone()).boxed());
     }
     let readiness = readiness(&metadata, &app.ring, &cluster);
@@ -260,6 +264,7 @@ async fn build_app(
         quota_checks: Arc::new(Semaphore::new(1)),
         followers: Followers::default(),
         reports: Reports::default(),
+        experience: experience::Samples::default(),
         position_writer: PositionWriter::new(metadata.store.clone(), Arc::clone(&metadata.journal)),
         comment_rates: CommentRates::default(),
         shared_threads: SharedThreads::default(),

@@ -17,7 +17,7 @@ use crate::{
     ingest::{jobs, live, uploads},
     library::{access::with_grants_in_paths, collections, links, playback, search, site, streams, videos},
     messages::{mail, notices, webhooks},
-    operation::{https::routes::HttpsSite, machines, transfer},
+    operation::{experience, https::routes::HttpsSite, machines, transfer},
     teaching::{comments, lti, people, statistics},
 };
 
@@ -38,6 +38,7 @@ pub(crate) fn service(
     let reports = statistics::routes::player_routes().with_state(player.clone());
     let (open, document) = open_routes().with_state(app.clone()).merge(account_routes).merge(reports).split_for_parts();
     let (admin, admin_document) = jobs::routes::routes()
+        .merge(experience::routes::admin_routes())
         .with_state(app.clone())
         .merge(cluster.routes())
         .merge(machines::routes::routes(app.clone(), cluster.clone()))
@@ -80,6 +81,7 @@ pub fn openapi() -> OpenApi {
             statistics::routes::player_routes().into_openapi(),
             media_routes().into_openapi(),
             jobs::routes::routes().into_openapi(),
+            experience::routes::admin_routes().into_openapi(),
             triton_cluster::document(),
             machines::routes::document(),
             transfer::routes::document(),
@@ -137,5 +139,6 @@ fn media_routes() -> OpenApiRouter<App> {
         .merge(playback::routes::media_routes())
         .merge(videos::routes::media_routes())
         .merge(site::routes::media_routes())
+        .merge(experience::routes::media_routes())
         .merge(lti::routes::public_routes())
 }

@@ -8,6 +8,7 @@ use crate::{
     rest::{
         certificate::{self, CertificateRenewal},
         cluster::{Cluster, NewNode, Node, NodeChange, route},
+        experience::{self, ExperienceHistory},
         health::{self, Health},
         job::Job,
         rebalance::{ApplyRequest, LossQuery, LostBlob, Rebalance, RebalancePlan},
@@ -24,6 +25,11 @@ impl WebClient {
     /// The verdicts about the installation.
     pub async fn health(&self) -> Result<Health, ClientError> {
         self.get(health::route::HEALTH).await
+    }
+
+    /// The experience of viewers in the last 24 hours.
+    pub async fn experience(&self) -> Result<ExperienceHistory, ClientError> {
+        self.get(experience::route::HISTORY).await
     }
 
     /// Orders a certificate at once.

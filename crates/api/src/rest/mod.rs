@@ -9,6 +9,7 @@ pub mod cluster;
 pub mod collection;
 pub mod comment;
 pub mod editing;
+pub mod experience;
 pub mod feature;
 pub mod file_notice;
 pub mod hand_in;

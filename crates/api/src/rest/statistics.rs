@@ -28,10 +28,10 @@ pub mod route {
     /// The caller's own entry in that list.
     pub const PROGRESS: &str = "/api/v1/collections/{id}/progress";
 
-    /// Returns true if a path is that of [`PLAYED`].
-    pub fn is_played(path: &str) -> bool {
+    /// Returns true if a path takes the reports of players: about a view, or about their experience.
+    pub fn is_player_report(path: &str) -> bool {
         let id = path.strip_prefix("/media/").and_then(|rest| rest.strip_suffix("/played"));
-        id.is_some_and(|id| !id.contains('/'))
+        id.is_some_and(|id| !id.contains('/')) || path == crate::rest::experience::route::REPORT
     }
 }
 

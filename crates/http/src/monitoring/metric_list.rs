@@ -3,7 +3,7 @@
 //! A test of xtask fails if the code records a metric that is missing here, or the other way round.
 
 /// All metrics, in the order of the reference.
-pub const GROUPS: &[Group] = &[PROCESS, JOBS, HOT_CACHE, RING, ETCD, LEADER, NODE];
+pub const GROUPS: &[Group] = &[PROCESS, PLAYERS, QUEUE, JOBS, HOT_CACHE, RING, ETCD, LEADER, NODE];
 
 /// The metrics of one part of the services.
 #[derive(Debug)]
@@ -59,6 +59,7 @@ const PROCESS: Group = Group {
             &[],
             "Connections refused because their client or the service had too many busy ones",
         ),
+        gauge("process_resident_memory_bytes", &[], "Memory that the process occupies, without that of ffmpeg"),
         gauge("triton_open_connections", &[], "Open HTTP connections of a web service"),
         histogram("triton_scheduling_delay_seconds", &[], "Time that a task of a web service waits for a processor"),
         counter("triton_viewers_refused_total", &[], "Times that an overloaded web service told a new viewer to wait"),
@@ -76,6 +77,49 @@ const PROCESS: Group = Group {
             "triton_background_panics_total",
             &["work"],
             "Rounds of background work that panicked. This is a bug, and the log has the cause",
+        ),
+    ],
+};
+
+const PLAYERS: Group = Group {
+    title: "Players",
+    note: "Each web service counts [a sample of the reports](../run/monitoring.md#how-players-report) that it receives, \
+           so add them up, and use shares. `kind` is `video` or `live`.",
+    metrics: &[
+        counter(
+            "triton_player_played_seconds_total",
+            &["kind", "height"],
+            "Time played. `height` is the shorter side of the picture, rounded down to 0, 360, 480, 720, 1080 or 1440",
+        ),
+        counter(
+            "triton_player_waited_seconds_total",
+            &["kind"],
+            "Time that viewers waited, without the first 2.5 seconds of a start or a jump",
+        ),
+        counter(
+            "triton_player_starts_total",
+            &["kind", "outcome"],
+            "Starts of players. `outcome` is `played`, `failed` or `abandoned`",
+        ),
+        histogram("triton_player_start_seconds", &["kind"], "Duration of the starts that played, at most 60 seconds"),
+        counter(
+            "triton_player_errors_total",
+            &["kind", "cause"],
+            "Errors that players showed. `cause` is `network` or `browser`",
+        ),
+    ],
+};
+
+const QUEUE: Group = Group {
+    title: "The queue",
+    note: "A job is [runnable](../run/monitoring.md#scale-the-workers) if it waits only for a free slot. The leader \
+           measures about every ten seconds, and the other web services report 0.",
+    metrics: &[
+        gauge("triton_runnable_work_seconds", &[], "Estimated time that one slot would need for all runnable jobs"),
+        gauge(
+            "triton_oldest_runnable_job_seconds",
+            &["queue"],
+            "Age of the oldest runnable job. `queue` is `uploads`, or `background` for imports, captions, slides and AV1",
         ),
     ],
 };

@@ -59,7 +59,12 @@ pub(crate) fn upkeep() {
     responses((status = 200, description = "The current metrics.", body = String, content_type = "text/plain"))
 )]
 pub(crate) async fn metrics() -> Response {
-    let mut response = init().render().into_response();
+    let recorder = init();
+    if let Some(bytes) = crate::process_memory::resident_bytes() {
+        #[expect(clippy::cast_precision_loss, reason = "gauges are floating-point numbers")]
+        gauge!("process_resident_memory_bytes").set(bytes as f64);
+    }
+    let mut response = recorder.render().into_response();
     let text = HeaderValue::from_static("text/plain; version=0.0.4; charset=utf-8");
     response.headers_mut().insert(CONTENT_TYPE, text);
     response

@@ -155,7 +155,7 @@ impl SiteGuard {
     fn check_origin(&self, method: &Method, uri: &Uri, headers: &HeaderMap) -> Result<(), ApiError> {
         let public_url = self.0.public_url.as_ref();
         // Players on other sites report, too. Their JSON needs a preflight request, whose answer allows no cookies.
-        if statistics::route::is_played(uri.path()) {
+        if statistics::route::is_player_report(uri.path()) {
             return Ok(());
         }
         // Learning platforms post these forms. Both ignore sessions, and a launch has to prove who began it.

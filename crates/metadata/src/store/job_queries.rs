@@ -15,16 +15,29 @@ use super::{
 /// A job with its record's key and revision.
 pub type JobRow = (RecordKey, Stored<JobRecord>);
 
-/// The jobs that a worker may lease now: waiting, due, of the current generation of their video, and permitted by the rules
-/// of their kind. `?4` lists the kinds that the worker can run.
-static RUNNABLE: LazyLock<String> = LazyLock::new(|| {
+/// The jobs that a worker may lease at the time `?1`: waiting, due, of the current generation of their video, and permitted
+/// by the rules of their kind. `?2` lists the kinds that the worker can run.
+pub(super) fn from_runnable() -> String {
     let cases = JobRules::ALL.map(|rules| format!("WHEN '{}' THEN {}", rules.label, condition(rules))).join(" ");
     format!(
-        "SELECT r.key, r.revision, r.value FROM jobs j INDEXED BY jobs_by_state
+        "FROM jobs j INDEXED BY jobs_by_state
          CROSS JOIN videos v ON v.id = j.video_id AND v.generation = j.generation CROSS JOIN records r ON r.key = j.record_key
-         WHERE j.state = 'waiting' AND j.priority >= ?5 AND j.priority < ?2 AND j.not_before_ms <= ?1
-           AND j.kind IN (SELECT value FROM json_each(?4)) AND CASE j.kind {cases} END
-         ORDER BY j.priority, j.created_ms, j.id LIMIT ?3"
+         WHERE j.state = 'waiting' AND j.not_before_ms <= ?1
+           AND j.kind IN (SELECT value FROM json_each(?2)) AND CASE j.kind {cases} END"
+    )
+}
+
+/// The kinds that a worker with these abilities can run, as a JSON list.
+pub(super) fn kinds_for(abilities: &[Ability]) -> String {
+    let can_run = |rules: &JobRules| rules.ability.is_none_or(|ability| abilities.contains(&ability));
+    JobRules::ALL.into_iter().filter(can_run).map(|rules| rules.label).collect::<serde_json::Value>().to_string()
+}
+
+static RUNNABLE: LazyLock<String> = LazyLock::new(|| {
+    format!(
+        "SELECT r.key, r.revision, r.value {} AND j.priority >= ?3 AND j.priority < ?4
+         ORDER BY j.priority, j.created_ms, j.id LIMIT ?5",
+        from_runnable()
     )
 });
 
@@ -79,12 +92,10 @@ impl Store {
         abilities: &[Ability],
         limit: u32,
     ) -> Result<Vec<JobRow>, StoreError> {
-        let can_run = |rules: &JobRules| rules.ability.is_none_or(|ability| abilities.contains(&ability));
-        let kinds: serde_json::Value = JobRules::ALL.into_iter().filter(can_run).map(|rules| rules.label).collect();
         let mut found = Vec::new();
         for part in possible_parts(priorities, abilities) {
-            let query = sqlx::query(RUNNABLE.as_str()).bind(now.as_millisecond()).bind(part.end).bind(limit);
-            let query = query.bind(kinds.to_string()).bind(part.start);
+            let query = sqlx::query(RUNNABLE.as_str()).bind(now.as_millisecond()).bind(kinds_for(abilities));
+            let query = query.bind(part.start).bind(part.end).bind(limit);
             found.extend(rows(&query.fetch_all(&self.readers).await.during("looking for work")?));
             if found.len() >= limit as usize {
                 break;

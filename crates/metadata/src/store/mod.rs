@@ -53,6 +53,7 @@ pub use people::{
     lookups::{GroupCount, PeopleSet},
 };
 pub use projection::check as check_record;
+pub use queue_queries::RunnableWork;
 pub(crate) use reload::{IncomingBatch, PROGRESS_INTERVAL};
 pub use snapshot::Snapshot;
 pub use upload_queries::UnfinishedUploads;

@@ -1,15 +1,42 @@
 //! The place of a new video in the queue, and the work that is ahead of the waiting ones.
 
-use std::{collections::HashMap, time::Duration};
+use std::{collections::HashMap, sync::LazyLock, time::Duration};
 
+use jiff::Timestamp;
 use sqlx::Row;
 use triton_api::{VideoId, clock};
-use triton_records::{JobRecord, Line, QueuePlace, VideoRecord};
+use triton_records::{Ability, JobRecord, JobRules, Line, QueuePlace, VideoRecord};
 
-use super::{During, Store, StoreError};
+use super::{
+    During, Store, StoreError,
+    job_queries::{from_runnable, kinds_for},
+};
 
-/// The number of finished chunks that tell the speed of the workers.
-const TIMED_CHUNKS_MAX: u32 = 64;
+/// The number of finished jobs of a kind that tell the speed of the workers.
+const TIMED_JOBS_MAX: u32 = 64;
+/// Until a chunk has shown the speed: the time that one core needs for a unit of `Plan::work`.
+const GUESSED_SECONDS_PER_WORK: f64 = 0.06;
+/// The same for a whole job of another kind.
+const GUESSED_SECONDS_PER_JOB: f64 = 5.0;
+
+static RUNNABLE_SUMS: LazyLock<String> = LazyLock::new(|| {
+    format!(
+        "SELECT j.kind, j.priority < ?3, TOTAL(COALESCE(r.value ->> 'work', 1)),
+                (?1 - MIN(MAX(j.created_ms, j.not_before_ms))) / 1000.0 {} GROUP BY 1, 2",
+        from_runnable()
+    )
+});
+
+/// The jobs that wait only for a free slot.
+#[derive(Debug, Default, PartialEq)]
+pub struct RunnableWork {
+    /// The estimated time that one slot would need for all of them.
+    pub work_seconds: f64,
+    /// The age of the oldest one that a new upload needs. A retry is as old as the end of its pause.
+    pub oldest_upload_seconds: f64,
+    /// The same for the jobs that come after all uploads.
+    pub oldest_background_seconds: f64,
+}
 
 impl Store {
     /// The end of a line of the video's owner. Videos without an owner share their lines.
@@ -43,13 +70,9 @@ impl Store {
     /// For each video with unfinished chunks, the time that one slot would need for these and for all before them. Empty until
     /// a chunk has shown the speed. This reads the whole queue.
     pub async fn slot_times(&self) -> Result<HashMap<VideoId, Duration>, StoreError> {
-        let query = sqlx::query(
-            "SELECT TOTAL(value ->> 'took_ms') / 1000 / TOTAL(value ->> 'work') FROM records
-             WHERE key IN (SELECT record_key FROM jobs WHERE state = 'done' AND kind = 'chunk' ORDER BY rowid DESC LIMIT ?)
-               AND value ->> 'took_ms' IS NOT NULL AND value ->> 'work' IS NOT NULL",
-        );
-        let row = query.bind(TIMED_CHUNKS_MAX).fetch_one(&self.readers).await.during("measuring the speed of jobs")?;
-        let Some(seconds_per_work) = row.get::<Option<f64>, _>(0) else { return Ok(HashMap::new()) };
+        let Some(seconds_per_work) = self.seconds_per_work(JobRules::CHUNK.label).await? else {
+            return Ok(HashMap::new());
+        };
         let query = sqlx::query(
             "SELECT video_id, MAX(work) FROM (
                  SELECT j.video_id, TOTAL((r.value ->> 'work') * (1 - (r.value ->> 'progress')))
@@ -62,5 +85,32 @@ impl Store {
         let rows = query.fetch_all(&self.readers).await.during("adding up the waiting work")?;
         let time = |work: f64| Duration::try_from_secs_f64(work * seconds_per_work).ok();
         Ok(rows.iter().filter_map(|row| Some((row.get::<&str, _>(0).parse().ok()?, time(row.get(1))?))).collect())
+    }
+
+    /// Adds up the jobs that workers with these abilities may lease at `now`. This reads the whole queue.
+    pub async fn runnable_work(&self, now: Timestamp, abilities: &[Ability]) -> Result<RunnableWork, StoreError> {
+        let query = sqlx::query(RUNNABLE_SUMS.as_str()).bind(now.as_millisecond()).bind(kinds_for(abilities));
+        let query = query.bind(JobRecord::OPTIONAL_PRIORITY);
+        let mut sums = RunnableWork::default();
+        for row in query.fetch_all(&self.readers).await.during("adding up the runnable work")? {
+            let kind: &str = row.get(0);
+            let guess = if kind == JobRules::CHUNK.label { GUESSED_SECONDS_PER_WORK } else { GUESSED_SECONDS_PER_JOB };
+            sums.work_seconds += row.get::<f64, _>(2) * self.seconds_per_work(kind).await?.unwrap_or(guess);
+            let is_upload: bool = row.get(1);
+            let oldest = if is_upload { &mut sums.oldest_upload_seconds } else { &mut sums.oldest_background_seconds };
+            *oldest = oldest.max(row.get(3));
+        }
+        Ok(sums)
+    }
+
+    /// The speed of the latest jobs of a kind. Only chunks state their work, so any other job is one unit.
+    async fn seconds_per_work(&self, kind: &str) -> Result<Option<f64>, StoreError> {
+        let query = sqlx::query(
+            "SELECT TOTAL(value ->> 'took_ms') / 1000 / TOTAL(COALESCE(value ->> 'work', 1)) FROM records
+             WHERE key IN (SELECT record_key FROM jobs WHERE state = 'done' AND kind = ?1 ORDER BY rowid DESC LIMIT ?2)
+               AND value ->> 'took_ms' IS NOT NULL AND (?1 <> 'chunk' OR value ->> 'work' IS NOT NULL)",
+        );
+        let query = query.bind(kind.to_owned()).bind(TIMED_JOBS_MAX);
+        Ok(query.fetch_one(&self.readers).await.during("measuring the speed of jobs")?.get(0))
     }
 }

@@ -9,7 +9,7 @@ use triton_api::{
 use triton_media::Plan;
 use triton_metadata::{
     journal::{Change, Expect, Journal, SqliteJournal},
-    store::{Durability, Store},
+    store::{Durability, RunnableWork, Store},
 };
 use triton_records::{Ability, JobKind, JobRecord, Line, RecordKey, VideoRecord};
 use triton_testkit::patched;
@@ -220,4 +220,34 @@ async fn worker_without_av1_skips_the_extra_set_and_keeps_its_inputs() {
     assert_eq!(idle().await, 0, "the publication of the extra set needs the results of finished jobs");
     while queue.run_next().await != (with_av1, JobKind::FinalizeExtra) {}
     assert_eq!(idle().await, queue.store.jobs_of(with_av1, FIRST).await.unwrap().len());
+}
+
+#[tokio::test]
+async fn runnable_work_follows_the_speed_of_the_workers() {
+    let queue = Queue::new().await;
+    let work_seconds = async || queue.store.runnable_work(Timestamp::now(), &[]).await.unwrap().work_seconds;
+    let first = queue.upload(20).await;
+    assert!(work_seconds().await > 20.0, "an autoscaler has to start the first worker");
+    queue.chunks_until_ready(first).await;
+    assert!(work_seconds().await <= 0.0);
+    queue.upload(600).await;
+    let seconds = work_seconds().await;
+    assert!((590.0..620.0).contains(&seconds), "the worker encodes in real time, but the estimate is {seconds}");
+}
+
+#[tokio::test]
+async fn jobs_that_cannot_run_are_no_runnable_work() {
+    let queue = Queue::new().await;
+    let id = queue.upload(20).await;
+    let now = Timestamp::now();
+    let pause_end = now + SignedDuration::from_hours(1);
+    let mut jobs = vec![JobRecord::new(id, FIRST, JobKind::Extra { index: 0 }, JobRecord::EXTRA_PRIORITY)];
+    let planned = JobRecord::of_plan(id, FIRST, &plan(20)).into_iter().filter(|job| job.kind != JobKind::Finalize);
+    jobs.extend(planned.map(|job| JobRecord { not_before: pause_end, ..job }));
+    let put = |change: Change, job: &JobRecord| change.put(job.key(), Expect::Anything, job).unwrap();
+    queue.journal.commit(jobs.iter().fold(Change::new(), put)).await.unwrap();
+    assert_eq!(queue.store.runnable_work(now, &[]).await.unwrap(), RunnableWork::default());
+
+    let later = queue.store.runnable_work(pause_end + SignedDuration::from_mins(1), &[Ability::Av1]).await.unwrap();
+    assert!((later.oldest_upload_seconds - 60.0).abs() < 0.01 && later.oldest_background_seconds > 3600.0, "{later:?}");
 }

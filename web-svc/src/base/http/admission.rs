@@ -22,7 +22,7 @@ use tokio::{
 };
 use triton_api::{
     clock,
-    rest::{statistics::route::is_played, video::route::MEDIA_PREFIX},
+    rest::{statistics::route::is_player_report, video::route::MEDIA_PREFIX},
 };
 use triton_http::{
     ApiError,
@@ -143,7 +143,7 @@ pub(crate) fn busy() -> ApiError {
 pub(crate) async fn media_first(State(admission): State<Admission>, request: Request, next: Next) -> Response {
     let path = request.uri().path();
     // Viewers also wait for the slices that a browser sends of its broadcast.
-    let is_media = (path.starts_with(MEDIA_PREFIX) && !is_played(path)) || path.contains("/slices/");
+    let is_media = (path.starts_with(MEDIA_PREFIX) && !is_player_report(path)) || path.contains("/slices/");
     if !is_media && !is_for_monitoring(path) {
         admission.yield_to_media().await;
     }

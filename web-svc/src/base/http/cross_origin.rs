@@ -44,7 +44,7 @@ pub(crate) fn allow(headers: &mut HeaderMap) {
 /// The answer to a preflight request. Players may add headers of their own, such as CMCD, because the service ignores
 /// them.
 fn preflight_response(path: &str, request: &HeaderMap) -> Response {
-    let methods = if statistics::route::is_played(path) { "POST, OPTIONS" } else { "GET, HEAD, OPTIONS" };
+    let methods = if statistics::route::is_player_report(path) { "POST, OPTIONS" } else { "GET, HEAD, OPTIONS" };
     let requested = request.get(header::ACCESS_CONTROL_REQUEST_HEADERS).cloned();
     let headers = [
         (header::ALLOW, HeaderValue::from_static(methods)),

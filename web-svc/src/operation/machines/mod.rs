@@ -8,7 +8,8 @@ mod health_recorder;
 mod hosts;
 mod names;
 pub(crate) mod next_steps;
+mod queue_gauges;
 pub(crate) mod routes;
 mod verdicts;
 
-pub(crate) use self::health_recorder::HealthRecorder;
+pub(crate) use self::{health_recorder::HealthRecorder, queue_gauges::QueueGauges};

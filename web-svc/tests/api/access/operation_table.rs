@@ -133,6 +133,7 @@ fn access_to_media(operation: &str) -> Option<Access> {
     match operation {
         "dashManifest" | "hlsMaster" | "poster" | "storyboard" | "storyboardSprite" | "captionFile" | "mediaFile"
         | "slidePicture" => Some(Access::Media),
+        "reportExperience" => Some(Access::Everybody),
         "checkMediaAccess" => Some(Access::Caches),
         _ => None,
     }

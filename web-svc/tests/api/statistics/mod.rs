@@ -5,3 +5,4 @@ mod counting;
 pub(crate) mod course;
 mod kept_figures;
 mod own_progress;
+mod viewer_experience;

@@ -39,7 +39,7 @@ async fn pages_of_other_sites_cannot_change_anything() {
             let method: Method = method.parse().unwrap();
             // Players on other sites report views. The tests of the statistics show that no cookie comes with them.
             if matches!(method, Method::GET | Method::HEAD | Method::OPTIONS)
-                || path == "/media/AAAAAAAAAAAAAAAAAAAAAA/played"
+                || ["/media/AAAAAAAAAAAAAAAAAAAAAA/played", "/media/experience"].contains(&path.as_str())
                 // Learning platforms post these forms. The tests of launches show that they are bound to the browser.
                 || ["/lti/login", "/lti/launch"].contains(&path.as_str())
             {
