@@ -16,6 +16,7 @@
   import FindingNotice from './FindingNotice.svelte';
   import { health } from './health.svelte';
   import MachineList from './MachineList.svelte';
+  import PlaybackChart from './PlaybackChart.svelte';
   import Queue from './jobs/Queue.svelte';
   import SlideReading from './jobs/SlideReading.svelte';
   import Speech from './jobs/Speech.svelte';
@@ -107,6 +108,7 @@
       </div>
       <Figures current={health.current} />
     </div>
+    <PlaybackChart />
   </div>
   {#if isSpreading}<SpreadCopies current={health.current} onClose={() => (isSpreading = false)} />{/if}
   {#if isAdding}<AddMachine current={health.current} onClose={() => (isAdding = false)} />{/if}

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { untrack } from 'svelte';
+  import { onMount, untrack } from 'svelte';
   import { explain } from '../../api/problem';
   import { thumbnailUrl, type Playback, type Video } from '../../api/video';
   import Notice from '../../components/feedback/Notice.svelte';
@@ -57,6 +57,15 @@
   // Addresses change when they expire. The old picture stays.
   const poster = untrack(posterUrl);
   const picture = $derived(poster ?? posterUrl());
+
+  onMount(() => {
+    const observed = { player, code: playerModule, live: Boolean(video.live), autoplay_ms: autoplay ? performance.now() : null };
+    const reporting = import('./network/experience').then(
+      (loaded) => stage && loaded.reportExperience(stage, observed),
+      () => null,
+    );
+    return () => void reporting.then((stop) => stop?.());
+  });
 
   $effect(() => {
     if (player.ended) untrack(() => onEnded?.());

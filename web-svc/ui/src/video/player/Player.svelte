@@ -117,7 +117,7 @@
   $effect(() => (media ? loader.followWaiting(media) : undefined));
   $effect(() => (media && isLive ? loader.edge.attach(media) : undefined));
   $effect(() => (media ? captionChoice.attach(media) : undefined));
-  $effect(() => (media ? player.attach(media) : undefined));
+  $effect(() => (media ? player.attach(media, loader) : undefined));
   // The last report is sent when the props are already gone.
   let reportAddress: string | null | undefined;
   $effect(() => void (reportAddress = playback.played));

@@ -1,6 +1,7 @@
 /** The reactive state of a player. Other parts of the page can also seek with it. */
 
 import { gently } from '../../lib/routing/scroll';
+import type { Loader } from './loader.svelte';
 
 const EVENTS = ['play', 'playing', 'pause', 'timeupdate', 'seeking', 'seeked', 'durationchange', 'loadeddata', 'volumechange', 'ratechange', 'ended', 'progress'];
 /** Longer than the short first segment of a video. */
@@ -9,6 +10,8 @@ const RESERVE_S = 2;
 export class PlayerState {
   /** The media element, as soon as the player is in the page. */
   media: HTMLVideoElement | null = $state.raw(null);
+  /** The loader of that element. */
+  loader: Loader | null = null;
   time_s: number = $state(0);
   duration_s: number = $state(0);
   paused: boolean = $state(true);
@@ -41,13 +44,14 @@ export class PlayerState {
   }
 
   /** Follows a media element until the returned function is called. */
-  attach(media: HTMLVideoElement): () => void {
+  attach(media: HTMLVideoElement, loader: Loader | null = null): () => void {
     const read = (event: Event): void => this.#read(media, event.type === 'playing');
     for (const name of EVENTS) media.addEventListener(name, read);
     this.media = media;
+    this.loader = loader;
     return () => {
       for (const name of EVENTS) media.removeEventListener(name, read);
-      this.media = null;
+      this.media = this.loader = null;
     };
   }
 
