@@ -262,6 +262,19 @@ services:
     mem_limit: 1g
     cpu_shares: 2048
 
+  # Collects the metrics, and evaluates the alerts (docs/run/monitoring.md). It starts with `--profile monitoring`.
+  prometheus:
+    <<: *member
+    profiles: [monitoring]
+    image: tritontube/prometheus:${TRITON_TAG:-local}
+    build:
+      context: .
+      dockerfile: deploy/prometheus.Dockerfile
+      args: *build-args
+    ports: ["${TRITON_PROMETHEUS_PUBLISH:-127.0.0.1:9090}:9090"]
+    volumes: ["prometheus:/var/lib/prometheus"]
+    mem_limit: 1g
+
 networks:
   cluster: {}
   public: {}
@@ -280,3 +293,4 @@ volumes:
   web-2: {}
   worker-1: {}
   cache: {}
+  prometheus: {}

@@ -238,3 +238,79 @@ tests:
           - exp_labels: { severity: warning, job: triton, instance: web }
             exp_annotations:
               summary: New viewers of web have to wait. Add a cache or another web service.
+
+  - name: viewers wait for ten minutes
+    interval: 1m
+    input_series:
+      - { series: 'triton_player_waited_seconds_total{instance="web-1"}', values: "0+60x10 600x10" }
+      - { series: 'triton_player_played_seconds_total{instance="web-1"}', values: "0+60x20" }
+      - { series: 'triton_player_played_seconds_total{instance="web-2"}', values: "0+120x20" }
+    alert_rule_test:
+      - { alertname: TritonTubeViewersWaiting, eval_time: 5m, exp_alerts: [] }
+      - { alertname: TritonTubeViewersWaiting, eval_time: 20m, exp_alerts: [] }
+      - alertname: TritonTubeViewersWaiting
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: Viewers spend 25% of their time waiting. Run `tritonctl doctor`, and check the network.
+
+  - name: one client claims all the waiting that it can, beside a hundred viewers
+    interval: 1m
+    input_series:
+      - { series: 'triton_player_waited_seconds_total{instance="web-1"}', values: "0+300x10" }
+      - { series: 'triton_player_played_seconds_total{instance="web-1"}', values: "0x10" }
+      - { series: 'triton_player_played_seconds_total{instance="web-2"}', values: "0+6000x10" }
+    alert_rule_test:
+      - { alertname: TritonTubeViewersWaiting, eval_time: 10m, exp_alerts: [] }
+
+  - name: the only viewer waits for 45 seconds in five minutes
+    interval: 1m
+    input_series:
+      - { series: 'triton_player_waited_seconds_total{instance="web-1"}', values: "0+9x10" }
+      - { series: 'triton_player_played_seconds_total{instance="web-1"}', values: "0+51x10" }
+      - { series: 'triton_player_played_seconds_total{instance="web-2"}', values: "0x10" }
+    alert_rule_test:
+      - { alertname: TritonTubeViewersWaiting, eval_time: 10m, exp_alerts: [] }
+
+  - name: only lasting and frequent errors of real requests count
+    interval: 1m
+    input_series:
+      - series: 'http_requests_total{job="triton", instance="failing", service="web-svc", route="/a", status="200"}'
+        values: "0+90x20"
+      - series: 'http_requests_total{job="triton", instance="failing", service="web-svc", route="/a", status="500"}'
+        values: "0+10x20"
+      - series: 'http_requests_total{job="triton", instance="busy", service="web-svc", route="/a", status="404"}'
+        values: "0+990x20"
+      - series: 'http_requests_total{job="triton", instance="busy", service="web-svc", route="/a", status="500"}'
+        values: "0+10x20"
+      - series: 'http_requests_total{job="triton", instance="quiet", service="web-svc", route="/a", status="500"}'
+        values: "1x5 2x15"
+      - series: 'http_requests_total{job="triton", instance="quiet", service="web-svc", route="/readyz", status="503"}'
+        values: "0+10x20"
+      - series: 'http_requests_total{job="triton", instance="quiet", service="web-svc", route="/trafficz", status="503"}'
+        values: "0+10x20"
+    alert_rule_test:
+      - { alertname: TritonTubeServerErrors, eval_time: 10m, exp_alerts: [] }
+      - alertname: TritonTubeServerErrors
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: triton, instance: failing }
+            exp_annotations:
+              summary: More than 2 % of the requests to failing fail. Its log has the causes.
+
+  - name: an upload waits too long, and an import may
+    interval: 1m
+    input_series:
+      - { series: 'triton_oldest_runnable_job_seconds{instance="leader", queue="uploads"}', values: "0+60x70 0x10" }
+      - { series: 'triton_oldest_runnable_job_seconds{instance="leader", queue="background"}', values: "90000+60x80" }
+      - { series: 'triton_oldest_runnable_job_seconds{instance="other", queue="uploads"}', values: "0x80" }
+    alert_rule_test:
+      - { alertname: TritonTubeJobsWaiting, eval_time: 65m, exp_alerts: [] }
+      - { alertname: TritonTubeJobsWaiting, eval_time: 75m, exp_alerts: [] }
+      - alertname: TritonTubeJobsWaiting
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: An upload has waited for more than an hour. Check the workers with `tritonctl job list`, or add one.

@@ -124,3 +124,32 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "New viewers of {{ $labels.instance }} have to wait. Add a cache or another web service."
+
+      # The second condition asks for one minute of waiting in five, so that a short stall on a quiet site is no alert.
+      - alert: TritonTubeViewersWaiting
+        expr: >-
+          sum(rate(triton_player_waited_seconds_total[5m]))
+          / (sum(rate(triton_player_waited_seconds_total[5m])) + sum(rate(triton_player_played_seconds_total[5m]))) > 0.1
+          and sum(rate(triton_player_waited_seconds_total[5m])) > 0.2
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: "Viewers spend {{ $value | humanizePercentage }} of their time waiting. Run `tritonctl doctor`, and check the network."
+
+      - alert: TritonTubeServerErrors
+        expr: >-
+          sum by (job, instance) (rate(http_requests_total{service="web-svc", route!~"/(health|live|ready|traffic)z|/metrics", status=~"5.."}[5m]))
+          > 0.02 * sum by (job, instance) (rate(http_requests_total{service="web-svc", route!~"/(health|live|ready|traffic)z|/metrics"}[5m]))
+        # This is longer than the window, so a single error is no alert.
+        for: 6m
+        labels: { severity: warning }
+        annotations:
+          summary: "More than 2 % of the requests to {{ $labels.instance }} fail. Its log has the causes."
+
+      # Imports, captions, slides and AV1 may wait for days by design.
+      - alert: TritonTubeJobsWaiting
+        expr: max(triton_oldest_runnable_job_seconds{queue="uploads"}) > 3600
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: An upload has waited for more than an hour. Check the workers with `tritonctl job list`, or add one.

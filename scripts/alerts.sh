@@ -4,4 +4,5 @@ source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 command -v promtool >/dev/null || fail "promtool is missing. \`make test-system\` installs it."
 promtool check rules --lint-fatal deploy/alerts.yml
+promtool check config deploy/monitoring/prometheus.yml
 promtool test rules deploy/alerts.test.yml

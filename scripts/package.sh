@@ -31,9 +31,9 @@ common_files() {
   scripts/no-hooks.sh "$1"/bin/*
   "$PROGRAMS/xtask" manuals "$1/share"
   install -m 0644 -t "$1/share/man/man1" "$FILES/triton-speech.1" "$FILES/triton-parakeet.1"
-  # The manual links to the last three files.
+  # The manual links to the files in the last line.
   cp --recursive --parents --no-preserve=mode -t "$documents" README.md CHANGELOG.md docs \
-    bench/RESULTS.md deploy/alerts.yml storage-svc/README.md
+    bench/RESULTS.md deploy/alerts.yml deploy/monitoring storage-svc/README.md
 }
 
 make_tarball() {

@@ -38,12 +38,16 @@ fn every_documented_metric_is_in_the_code() {
 }
 
 #[test]
-fn alert_rules_use_only_documented_metrics() {
-    let (rules, documented) = (fs::read_to_string(root().join("deploy/alerts.yml")).unwrap(), documented());
-    let words = rules.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
-    let used: BTreeSet<_> = words.filter(|word| PREFIXES.iter().any(|prefix| word.starts_with(prefix))).collect();
-    let unknown: Vec<_> = used.iter().filter(|name| !documented.contains_key(**name)).collect();
-    assert!(!used.is_empty() && unknown.is_empty(), "deploy/alerts.yml uses unknown metrics: {unknown:?}");
+fn alert_rules_and_the_dashboard_use_only_documented_metrics() {
+    let documented = documented();
+    for file in ["deploy/alerts.yml", "deploy/monitoring/dashboard.json"] {
+        let text = fs::read_to_string(root().join(file)).unwrap();
+        let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
+        let used: BTreeSet<_> = words.filter(|word| PREFIXES.iter().any(|prefix| word.starts_with(prefix))).collect();
+        let is_known = |name: &str| documented.contains_key(name.trim_end_matches("_bucket"));
+        let unknown: Vec<_> = used.iter().filter(|name| !is_known(name)).collect();
+        assert!(!used.is_empty() && unknown.is_empty(), "{file} uses unknown metrics: {unknown:?}");
+    }
 }
 
 #[test]
