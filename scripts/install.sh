@@ -13,6 +13,7 @@
 #   install.sh bench-player  only the browser and the other players, for the benchmark of the player
 #   install.sh bench-s3      only SeaweedFS, for the benchmark of S3
 #   install.sh bench-engines only Garage and SeaweedFS, for the comparison with our storage
+#   install.sh prometheus    only Prometheus, for the tests of a release
 #   install.sh package  also for making the Debian package
 #   install.sh compose  a Docker engine with Compose, and debootstrap for its base image
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
@@ -189,18 +190,19 @@ install_nextest() {
   cargo install cargo-nextest --locked
 }
 
-# Unpacks only this program, because the installation of Debian 12's package would start a Prometheus server.
-install_promtool() {
-  if command -v promtool >/dev/null; then return 0; fi
-  say "Installing promtool into ${TOOLS#"$PWD/"}"
-  local folder=$PWD/.run/promtool
+# unpack_prometheus promtool|prometheus
+# Unpacks only this program, because the installation of Debian's package would start a Prometheus server.
+unpack_prometheus() {
+  local program=$1 folder=$PWD/.run/$1
+  if command -v "$program" >/dev/null; then return 0; fi
+  say "Installing $program into ${TOOLS#"$PWD/"}"
   rm -rf "$folder"
   mkdir -p "$folder" "$TOOLS"
   # Since Debian 13, promtool is a separate package.
-  download() { (cd "$folder" && { apt-get download -qq promtool 2>/dev/null || apt-get download -qq prometheus; }); }
-  download || { as_root apt-get update -q && download; } || fail "please install promtool, a part of Prometheus, and run this again"
-  dpkg-deb --fsys-tarfile "$folder"/*.deb | tar -x -C "$folder" ./usr/bin/promtool
-  mv "$folder/usr/bin/promtool" "$TOOLS/"
+  download() { (cd "$folder" && { apt-get download -qq "$program" 2>/dev/null || apt-get download -qq prometheus; }); }
+  download || { as_root apt-get update -q && download; } || fail "please install $program, a part of Prometheus, and run this again"
+  dpkg-deb --fsys-tarfile "$folder"/*.deb | tar -x -C "$folder" "./usr/bin/$program"
+  mv "$folder/usr/bin/$program" "$TOOLS/"
   rm -r "$folder"
 }
 
@@ -303,6 +305,10 @@ if [ "${1:-}" = bench-speech ]; then
   .run/faster-whisper/bin/python bench/faster-whisper/reference.py prepare .run/whisper-base
   exit
 fi
+if [ "${1:-}" = prometheus ]; then
+  unpack_prometheus prometheus
+  exit
+fi
 if [ "${1:-}" = bench-s3 ]; then
   install_seaweedfs
   command -v weed >/dev/null || fail "please install SeaweedFS or micromamba, and run this again"
@@ -345,7 +351,7 @@ fi
 [ "$1" = system ] || exit 0
 install_nextest
 scripts/unused-libraries.sh install >/dev/null
-install_promtool
+unpack_prometheus promtool
 install_seaweedfs
 install_ffmpeg7
 install_model "$TEST_SPEECH_MODEL" "$TINY_MODEL" "$TINY_WEIGHTS_SHA256" "${WHISPER_FILES[@]}"

@@ -83,11 +83,11 @@ path_changed() {
     README.md | scripts/cluster.sh | scripts/readme-cluster.sh) stages+=(lint build cluster-commands) ;;
     docs/*) stages+=(build commands) ;;
     *.md | bench/*.svg | LICENSE-*) ;;
-    web-svc/ui/tests/unit/* | web-svc/ui/tests/pictures/* | scripts/pictures.sh) stages+=(lint page) ;;
+    web-svc/ui/tests/unit/* | web-svc/ui/tests/pictures/* | web-svc/ui/tests/monitoring/* | scripts/pictures.sh) stages+=(lint page) ;;
     web-svc/ui/tests/browser/*) stages+=(lint build journey browser checkers) ;;
     web-svc/ui/*) stages+=(lint page build journey browser) ;;
     checkers/releases/* | scripts/promises.sh) stages+=(lint build promises) ;;
-    checkers/* | scripts/checkers.sh | deploy/alerts* | scripts/alerts.sh) stages+=(lint build checkers) ;;
+    checkers/* | scripts/checkers.sh | deploy/alerts* | deploy/monitoring/* | scripts/alerts.sh) stages+=(lint build checkers) ;;
     deploy/package/* | scripts/package*.sh | scripts/all-in-one.sh) stages+=(lint build package) ;;
     compose.yaml | scripts/compose.sh) stages+=(lint build containers) ;;
     deploy/* | .dockerignore | scripts/docker.sh | scripts/images.sh) stages+=(lint build containers package) ;;

@@ -38,6 +38,7 @@ readonly STAGES=(
   'test-release faults 0'
   'test-release ffmpeg7 0'
   'test-release long-tests 0'
+  'test-release monitoring 0'
   'test-release parakeet 0'
 )
 readonly JUNIT=target/nextest/default/junit.xml
@@ -166,6 +167,12 @@ stage_package() {
 stage_ffmpeg7() { scripts/ffmpeg7.sh; }
 
 stage_long_tests() { with_one_priority scripts/rust-tests.sh "($RUST_TESTS) & $LONG_TESTS"; }
+
+stage_monitoring() {
+  scripts/install.sh prometheus
+  build_everything
+  playwright_test monitoring --config tests/monitoring
+}
 
 stage_parakeet() {
   scripts/install.sh parakeet

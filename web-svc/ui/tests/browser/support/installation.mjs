@@ -86,13 +86,23 @@ export class Installation {
     return this.#start(host, 'storage-svc', ['--listen', this.#addresses.get(host) ?? `${host}:0`, path.join(this.dir, host)]);
   }
 
+  /** Starts a further web service or a worker of a cluster. Returns its address. */
+  startMember(name, listen, ...flags) {
+    return this.#start(name, 'web-svc', [...flags, '--listen', listen, '--data-dir', path.join(this.dir, name)]);
+  }
+
+  /** Sends a signal that does not end the process. */
+  signal(name, signal) {
+    this.#processes.get(name).kill(signal);
+  }
+
   /** Starts another project's server, and waits until this origin answers. */
-  async startServer(program, flags, origin) {
+  async startServer(program, flags, origin, healthPath = '/healthz') {
     const log = openSync(path.join(this.dir, `${program}.log`), 'a');
     const env = { PATH: process.env.PATH, HOME: this.dir };
     this.#processes.set(program, spawn(program, flags, { env, stdio: ['ignore', log, log] }));
     closeSync(log);
-    await expect(async () => expect((await fetch(`${origin}/healthz`)).status).toBe(200)).toPass();
+    await expect(async () => expect((await fetch(origin + healthPath)).status).toBe(200)).toPass();
   }
 
   /** Ends a process, by default without a warning, like a power cut. */
