@@ -4,7 +4,7 @@ use triton_api::{
     VideoId,
     rest::{
         job::JobState,
-        video::timeline::{Timeline, TimelineFailure, TimelineStep},
+        video::work_timeline::{TimelineFailure, TimelineStep, WorkTimeline},
     },
 };
 
@@ -22,7 +22,7 @@ pub(super) async fn run(session: &Session, id: VideoId) -> Result<(), Failure> {
     session.output.show(&session.client.timeline(id).await?, render)
 }
 
-fn render(timeline: &Timeline) -> String {
+fn render(timeline: &WorkTimeline) -> String {
     let began_at = timeline.steps.iter().map(|step| step.due_at).min();
     let summary = table::fields(&[
         ("Title", timeline.title.clone()),

@@ -12,7 +12,7 @@ pub(crate) mod lti;
 mod newer_records;
 mod search;
 pub(crate) mod statistics;
-mod timelines;
+mod traced_uploads;
 pub(crate) mod tus;
 pub(crate) mod videos;
 mod webhooks;

@@ -12,7 +12,7 @@ use crate::{
         health::{self, Health},
         job::Job,
         rebalance::{ApplyRequest, LossQuery, LostBlob, Rebalance, RebalancePlan},
-        video::timeline::{self, Timeline},
+        video::work_timeline::{self, WorkTimeline},
     },
 };
 
@@ -148,8 +148,8 @@ impl WebClient {
     }
 
     /// The waits, the work and the failures of a video.
-    pub async fn timeline(&self, id: VideoId) -> Result<Timeline, ClientError> {
-        self.get(&timeline::ROUTE.replace("{id}", &id.to_string())).await
+    pub async fn timeline(&self, id: VideoId) -> Result<WorkTimeline, ClientError> {
+        self.get(&work_timeline::ROUTE.replace("{id}", &id.to_string())).await
     }
 
     /// One page of the jobs.

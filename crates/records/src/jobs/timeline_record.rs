@@ -10,7 +10,7 @@ use triton_api::{
         job::JobState,
         video::{
             VideoState,
-            timeline::{Timeline, TimelineFailure, TimelineStep},
+            work_timeline::{TimelineFailure, TimelineStep, WorkTimeline},
         },
     },
 };
@@ -116,7 +116,7 @@ impl TimelineRecord {
     }
 
     /// The timeline with the jobs that still exist, and without the trace id.
-    pub fn view(&self, video: &VideoRecord, jobs: &[JobRecord], now: Timestamp) -> Timeline {
+    pub fn view(&self, video: &VideoRecord, jobs: &[JobRecord], now: Timestamp) -> WorkTimeline {
         let mut steps = self.steps.clone();
         for rules in JobRules::ALL.into_iter().filter(|rules| rules.yields || !self.has_kept(*rules)) {
             for step in steps_of(rules, jobs, now) {
@@ -135,7 +135,7 @@ impl TimelineRecord {
         let is_in_work = !matches!(video.state, VideoState::Ready | VideoState::Failed);
         let until = if is_in_work { Some(now) } else { self.ended_at.or_else(|| end_of_work(jobs, now)) };
         let since = steps.iter().map(|step| step.due_at).min();
-        Timeline {
+        WorkTimeline {
             title: video.title.clone(),
             state: video.state,
             reason: video.reason.clone(),

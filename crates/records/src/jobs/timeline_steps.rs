@@ -3,7 +3,7 @@
 use std::{collections::HashMap, ops::Range, time::Duration};
 
 use jiff::Timestamp;
-use triton_api::rest::{job::JobState, video::timeline::TimelineStep};
+use triton_api::rest::{job::JobState, video::work_timeline::TimelineStep};
 
 use crate::{JobRecord, JobRules, api_view};
 

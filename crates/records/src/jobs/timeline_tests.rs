@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use triton_api::{
     Generation, VideoId,
-    rest::{job::JobState, video::timeline::Timeline},
+    rest::{job::JobState, video::work_timeline::WorkTimeline},
 };
 
 use crate::{Attempt, Event, JobKind, JobRecord, TimelineRecord, VideoRecord};
@@ -28,7 +28,7 @@ fn empty() -> TimelineRecord {
     TimelineRecord::new(FIRST, None, at(0))
 }
 
-fn view(record: &TimelineRecord, jobs: &[JobRecord]) -> Timeline {
+fn view(record: &TimelineRecord, jobs: &[JobRecord]) -> WorkTimeline {
     let mut video = VideoRecord::uploading(VideoId::generate(), None, "a.mp4");
     video.apply(Event::Planned(FIRST)).unwrap();
     video.apply(Event::Leased(FIRST)).unwrap();

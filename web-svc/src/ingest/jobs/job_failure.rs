@@ -21,7 +21,7 @@ use triton_records::{Event, JobKind, JobRecord};
 use super::{WorkError, lease::Leased, slides_job, speech_job};
 use crate::{
     app::App,
-    library::videos::lifecycle::{Commit, generation, timeline},
+    library::videos::lifecycle::{Commit, generation, timelines},
 };
 
 /// The pause after the first attempt. It doubles with each further one.
@@ -39,7 +39,7 @@ pub(super) async fn failed(app: &App, leased: &Leased, error: &WorkError) -> Res
     if let WorkError::Journal(_) | WorkError::Store(_) = error {
         return retry(app, leased, failures, OUTAGE_PAUSE, "the metadata cannot be written or read").await;
     }
-    timeline::note_failure(&app.store, &*app.journal, &leased.job, &error_chain(error)).await;
+    timelines::note_failure(&app.store, &*app.journal, &leased.job, &error_chain(error)).await;
     if error.is_storage_outage() {
         return retry(app, leased, failures, OUTAGE_PAUSE, "the storage nodes do not answer").await;
     }
@@ -118,7 +118,7 @@ async fn fail_video(app: &App, leased: &Leased, error: &WorkError) -> Result<(),
             job.last_error = Some(reason);
         })
         .await?;
-    timeline::note_end(app, &leased.job).await;
+    timelines::note_end(app, &leased.job).await;
     commit.follow_up().await;
     Ok(())
 }

@@ -17,7 +17,7 @@ use triton_metadata::{
 use triton_records::{JobRecord, RecordKey};
 
 use super::{WorkError, lease::LEASE};
-use crate::{app::App, library::videos::lifecycle::timeline};
+use crate::{app::App, library::videos::lifecycle::timelines};
 
 /// The time between two checks.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
@@ -88,7 +88,7 @@ async fn free_job(store: &Store, journal: &dyn Journal, (key, stored): JobRow) -
         Ok(_) => {
             tracing::info!(job = %key, worker, "freed a job, because its worker is missing");
             metrics::counter!("triton_leases_lost_total").increment(1);
-            timeline::note_failure(store, journal, &stored.value, "the worker has disappeared").await;
+            timelines::note_failure(store, journal, &stored.value, "the worker has disappeared").await;
             Ok(())
         }
         // It was renewed, or it ended.

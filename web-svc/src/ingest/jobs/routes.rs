@@ -9,7 +9,7 @@ use triton_api::{
     rest::{
         cluster::route,
         job::Job,
-        video::timeline::{self, Timeline},
+        video::work_timeline::{self, WorkTimeline},
     },
 };
 use triton_http::{
@@ -74,14 +74,14 @@ async fn jobs(State(app): State<App>, Query(query): Query<JobQuery>) -> Result<J
 /// The timeline tells how long each step waited, on which machine it ran, and which attempts failed. It stays for 7 days
 /// after the video is ready, and for 30 days after a failure.
 #[utoipa::path(
-    get, path = timeline::ROUTE, tag = "cluster", operation_id = "showTimeline",
+    get, path = work_timeline::ROUTE, tag = "cluster", operation_id = "showTimeline",
     params(("id" = VideoId, Path, description = "The id of the video.")),
     responses(
-        (status = 200, description = "The timeline.", body = Timeline),
+        (status = 200, description = "The timeline.", body = WorkTimeline),
         (status = 404, description = "The video does not exist."),
     )
 )]
-async fn show_timeline(State(app): State<App>, Path(id): Path<VideoId>) -> Result<Json<Timeline>, ApiError> {
+async fn show_timeline(State(app): State<App>, Path(id): Path<VideoId>) -> Result<Json<WorkTimeline>, ApiError> {
     let video = find(&app, id).await?;
-    Ok(Json(lifecycle::timeline::view(&app.store, &video.value).await?))
+    Ok(Json(lifecycle::timelines::view(&app.store, &video.value).await?))
 }

@@ -16,12 +16,12 @@ use super::{
     publish::{self, publish, publish_extra},
     slides_job, speech_job, stills_job,
 };
-use crate::{app::App, library::videos::lifecycle::timeline};
+use crate::{app::App, library::videos::lifecycle::timelines};
 
 /// Runs a leased job and commits its outcome. Returns true if it failed because of this machine or full storage.
 pub(super) async fn run(app: App, leased: Arc<Leased>) -> bool {
     let job = &leased.job;
-    let stored = timeline::trace_of(&app.store, job.video_id, job.generation).await;
+    let stored = timelines::trace_of(&app.store, job.video_id, job.generation).await;
     let mut operation = Operation::job(job.kind.label(), &job.id(), job.video_id, stored.as_deref());
     let span = operation.span();
     async {
@@ -68,9 +68,9 @@ pub(super) async fn run(app: App, leased: Arc<Leased>) -> bool {
 /// Other jobs keep their times in their own records until the video is published.
 async fn note_success(app: &App, job: &JobRecord) {
     if matches!(job.kind, JobKind::Finalize | JobKind::FinalizeExtra) {
-        timeline::note_end(app, job).await;
+        timelines::note_end(app, job).await;
     } else if job.kind.rules().yields {
-        timeline::note(&app.store, &*app.journal, job, &|record| record.add_finished(job, clock::now())).await;
+        timelines::note(&app.store, &*app.journal, job, &|record| record.add_finished(job, clock::now())).await;
     }
 }
 

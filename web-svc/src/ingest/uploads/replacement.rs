@@ -65,7 +65,7 @@ pub(crate) async fn take_upload(
         let mut after = before.value.clone();
         let file = Original { len_bytes, upload: Some(upload.id), watch_again, ..upload.original.clone() };
         after.apply(Event::Replaced(file))?;
-        let timeline = lifecycle::timeline::of_upload(app, upload, after.next_generation(), clock::now());
+        let timeline = lifecycle::timelines::of_upload(app, upload, after.next_generation(), clock::now());
         let (commit, change) = Commit::prepare::<UploadError>(app, before, after).await?;
         let change = change.put(RecordKey::timeline(id), Expect::Anything, &timeline)?;
         let mut change = change.delete(key, Expect::At(placeholder.revision));

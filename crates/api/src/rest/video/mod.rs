@@ -2,7 +2,7 @@
 
 mod audience;
 mod requests;
-pub mod timeline;
+pub mod work_timeline;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};

@@ -20,7 +20,7 @@ use triton_api::{
 use triton_http::{ApiError, background::BackgroundWork, monitoring::trace::Operation};
 use triton_records::{Event, Line, VideoRecord};
 
-use super::{apply_to, generation, timeline};
+use super::{apply_to, generation, timelines};
 use crate::app::App;
 
 /// The time between two checks while there is a backlog, and while there is none.
@@ -156,7 +156,7 @@ async fn try_begin(app: &App, id: VideoId, cause: Cause) -> Result<(), ApiError>
 }
 
 async fn queue_traced(app: &App, video: &VideoRecord, is_bulk: bool) -> Result<VideoRecord, ApiError> {
-    let stored = timeline::trace_of(&app.store, video.id, video.next_generation()).await;
+    let stored = timelines::trace_of(&app.store, video.id, video.next_generation()).await;
     let mut operation = Operation::step("plan", video.id, stored.as_deref());
     let queued = queue(app, video, is_bulk).instrument(operation.span()).await;
     queued.inspect_err(|_| operation.fail())

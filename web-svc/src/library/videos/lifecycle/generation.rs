@@ -16,7 +16,7 @@ use triton_records::{
     is_awaited_by_viewer,
 };
 
-use super::{CommitError, cuts, edit, timeline};
+use super::{CommitError, cuts, edit, timelines};
 use crate::app::App;
 
 /// Plans the work that a video needs next.
@@ -61,7 +61,7 @@ pub(crate) async fn begin<E: CommitError>(
     let (id, next) = (before.id, before.next_generation());
     let conflict = || JournalError::Conflict { key: RecordKey::video(id).into() };
     let place = app.store.queue_place(before, Line::of(plan, is_bulk)).await?;
-    let timeline = timeline::with_plan(app, before, planned_since).await;
+    let timeline = timelines::with_plan(app, before, planned_since).await;
     write_jobs(app, id, &with_early_if_shown(app, before, plan), place, &timeline).await?;
     let queued = edit(app, id, |Stored { mut value, .. }| {
         let planned = complete(&mut value).and_then(|()| value.apply(Event::Planned(next)));

@@ -7,12 +7,12 @@ use utoipa::ToSchema;
 use super::VideoState;
 use crate::rest::{job::JobState, open_enum};
 
-/// `GET` answers with a [`Timeline`].
+/// `GET` answers with a [`WorkTimeline`].
 pub const ROUTE: &str = "/api/v1/admin/videos/{id}/timeline";
 
 /// The latest upload, replacement, cut or retry of a video. Each time comes from the clock of the machine that did the work.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
-pub struct Timeline {
+pub struct WorkTimeline {
     /// The title of the video.
     pub title: String,
     /// The state of the video.

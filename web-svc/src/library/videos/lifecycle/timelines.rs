@@ -6,7 +6,7 @@
 use jiff::Timestamp;
 use triton_api::{
     Generation, VideoId, clock,
-    rest::video::{VideoState, timeline::Timeline},
+    rest::video::{VideoState, work_timeline::WorkTimeline},
 };
 use triton_http::monitoring::trace;
 use triton_metadata::{
@@ -17,7 +17,7 @@ use triton_records::{JobRecord, RecordKey, TimelineRecord, UploadRecord, VideoRe
 
 use crate::app::App;
 
-pub(crate) async fn view(store: &Store, video: &VideoRecord) -> Result<Timeline, StoreError> {
+pub(crate) async fn view(store: &Store, video: &VideoRecord) -> Result<WorkTimeline, StoreError> {
     let is_current = |record: &TimelineRecord| [video.generation, video.next_generation()].contains(&record.generation);
     let record = read(store, video.id).await.filter(is_current);
     let mut record = record.unwrap_or_else(|| TimelineRecord::new(video.generation, None, clock::now()));
@@ -28,7 +28,7 @@ pub(crate) async fn view(store: &Store, video: &VideoRecord) -> Result<Timeline,
     }
     let jobs = jobs(store, video.id, video.generation).await?;
     let trace_id = record.traceparent.as_deref().and_then(trace::id_of);
-    Ok(Timeline { trace_id, ..record.view(video, &jobs, clock::now()) })
+    Ok(WorkTimeline { trace_id, ..record.view(video, &jobs, clock::now()) })
 }
 
 /// The `traceparent` for the work on a generation.
