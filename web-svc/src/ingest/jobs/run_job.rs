@@ -70,7 +70,10 @@ async fn note_success(app: &App, job: &JobRecord) {
     if matches!(job.kind, JobKind::Finalize | JobKind::FinalizeExtra) {
         timelines::note_end(app, job).await;
     } else if job.kind.rules().yields {
-        timelines::note(&app.store, &*app.journal, job, &|record| record.add_finished(job, clock::now())).await;
+        timelines::note(&app.store, &*app.journal, job.video_id, job.generation, &|record| {
+            record.add_finished(job, clock::now())
+        })
+        .await;
     }
 }
 

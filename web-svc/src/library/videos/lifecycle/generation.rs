@@ -3,9 +3,9 @@
 use jiff::Timestamp;
 use triton_api::{
     Generation, ProblemType, Refusal, VideoId,
-    rest::{feature::Feature, job::JobState},
+    rest::{feature::Feature, job::JobState, video::VideoState},
 };
-use triton_http::ApiError;
+use triton_http::{ApiError, error_chain};
 use triton_media::Plan;
 use triton_metadata::{
     journal::{CHANGE_OPS_MAX, Change, Expect, JournalError},
@@ -35,6 +35,9 @@ pub(crate) async fn plan(app: &App, video: &VideoRecord) -> Result<Result<Plan, 
     };
     match Box::pin(plan).await {
         Err(error) if !error.is_permanent() => {
+            if video.state == VideoState::Queued && !app.shutdown.is_cancelled() {
+                timelines::note_failed_plan(app, video, &error_chain(&error)).await;
+            }
             let detail = "The file could not be checked right now. Try again in a while.";
             Err(ApiError::new(ProblemType::Unavailable, detail).with_cause(error))
         }

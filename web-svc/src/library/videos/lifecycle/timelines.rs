@@ -18,8 +18,7 @@ use triton_records::{JobRecord, RecordKey, TimelineRecord, UploadRecord, VideoRe
 use crate::app::App;
 
 pub(crate) async fn view(store: &Store, video: &VideoRecord) -> Result<WorkTimeline, StoreError> {
-    let is_current = |record: &TimelineRecord| [video.generation, video.next_generation()].contains(&record.generation);
-    let record = read(store, video.id).await.filter(is_current);
+    let record = read(store, video.id).await.filter(|record| is_current(video, record.generation));
     let mut record = record.unwrap_or_else(|| TimelineRecord::new(video.generation, None, clock::now()));
     if video.state == VideoState::Uploading
         && let Some(upload) = store.get::<UploadRecord>(&RecordKey::upload(video.id)).await?
@@ -64,37 +63,44 @@ pub(super) async fn with_plan(app: &App, video: &VideoRecord, since: Timestamp) 
 pub(crate) async fn note_failure(store: &Store, journal: &dyn Journal, job: &JobRecord, error: &str) {
     let machine = || job.last_attempt().and_then(|attempt| attempt.machine.clone());
     let add = |record: &mut TimelineRecord| record.add_failure(job.kind.label(), machine(), error, clock::now());
-    note(store, journal, job, &add).await;
+    note(store, journal, job.video_id, job.generation, &add).await;
+}
+
+/// Notes that this process could not plan the next generation.
+pub(super) async fn note_failed_plan(app: &App, video: &VideoRecord, error: &str) {
+    let add = |record: &mut TimelineRecord| {
+        record.add_failure(TimelineRecord::PLAN, app.membership.own_machine(), error, clock::now());
+    };
+    note(&app.store, &*app.journal, video.id, video.next_generation(), &add).await;
 }
 
 /// Keeps the steps of a generation after this job has published it, or has failed it.
 pub(crate) async fn note_end(app: &App, last: &JobRecord) {
     let Ok(jobs) = jobs(&app.store, last.video_id, last.generation).await else { return };
     let keep = |record: &mut TimelineRecord| record.keep_steps(&jobs, clock::now());
-    note(&app.store, &*app.journal, last, &keep).await;
+    note(&app.store, &*app.journal, last.video_id, last.generation, &keep).await;
 }
 
-/// Edits the timeline, unless the video is gone or has left the job's generation.
+/// Edits the timeline, unless the video is gone or has left this generation.
 pub(crate) async fn note(
     store: &Store,
     journal: &dyn Journal,
-    job: &JobRecord,
+    id: VideoId,
+    generation: Generation,
     edit: &(dyn Fn(&mut TimelineRecord) + Sync),
 ) {
-    let id = job.video_id;
-    let generation = job.generation;
     let noted = decide(journal, || async {
         let key = RecordKey::timeline(id);
         let stored = store.get::<TimelineRecord>(&key).await.map_err(JournalError::Unavailable)?;
         let video = store.video(id).await.map_err(JournalError::Unavailable)?;
-        if video.is_none_or(|video| video.value.generation != generation) {
+        if video.is_none_or(|video| !is_current(&video.value, generation)) {
             return Ok::<_, JournalError>(((), None));
         }
         let expected = stored.as_ref().map_or(Expect::Absent, |stored| Expect::At(stored.revision));
         let mut record = match stored.map(|stored| stored.value) {
             Some(record) if record.generation == generation => record,
             Some(record) if record.generation > generation && !record.has_ended() => return Ok(((), None)),
-            _ => TimelineRecord::new(generation, None, clock::now()),
+            _ => TimelineRecord::new(generation, trace::current(), clock::now()),
         };
         edit(&mut record);
         Ok(((), Some(Change::new().put(key, expected, &record)?)))
@@ -102,6 +108,11 @@ pub(crate) async fn note(
     if let Err(error) = Box::pin(noted).await {
         tracing::warn!(video.id = %id, %error, "cannot add to the timeline of a video");
     }
+}
+
+/// A video that waits for its plan already has the timeline of its next generation.
+fn is_current(video: &VideoRecord, generation: Generation) -> bool {
+    generation == video.generation || generation == video.next_generation()
 }
 
 /// An unreadable timeline counts as none.
