@@ -56,8 +56,11 @@ impl Operation {
                 KeyValue::new("request.id", id.to_string()),
             ])
         };
-        let operation =
-            if is_routine { Self::unexported(None, TraceFlags::NOT_SAMPLED) } else { Self::begin(parent, &describe) };
+        let operation = if is_routine {
+            Self::unexported(new_trace(TraceFlags::NOT_SAMPLED))
+        } else {
+            Self::begin(parent, &describe)
+        };
         let trace_id = operation.ids.trace_id();
         let method = method.as_str();
         let logged = tracing::info_span!("request", service, method, route, request.id = %id, trace.id = %trace_id);
@@ -114,19 +117,14 @@ impl Operation {
 
     fn begin(parent: Option<SpanContext>, describe: &dyn Fn() -> SpanBuilder) -> Self {
         let Some(tracer) = trace_export::tracer() else {
-            // Other processes may export their part.
-            let flags = parent.as_ref().map_or(TraceFlags::SAMPLED, SpanContext::trace_flags);
-            return Self::unexported(parent.as_ref(), flags);
+            // Other processes may export their spans, which need a parent that the collector knows.
+            return Self::unexported(parent.unwrap_or_else(|| new_trace(TraceFlags::SAMPLED)));
         };
         let span = describe().start_with_context(tracer, &parent.map(as_parent).unwrap_or_default());
         Self { logged: Span::none(), ids: span.span_context().clone(), exported: Some(Box::new(span)) }
     }
 
-    fn unexported(parent: Option<&SpanContext>, flags: TraceFlags) -> Self {
-        let random = RandomIdGenerator::default();
-        let trace_id = parent.map_or_else(|| random.new_trace_id(), SpanContext::trace_id);
-        let state = parent.map_or(TraceState::NONE, |parent| parent.trace_state().clone());
-        let ids = SpanContext::new(trace_id, random.new_span_id(), flags, false, state);
+    fn unexported(ids: SpanContext) -> Self {
         Self { logged: Span::none(), ids, exported: None }
     }
 
@@ -179,6 +177,11 @@ fn parse(traceparent: &str) -> Option<SpanContext> {
 fn extract(fields: &dyn Extractor) -> Option<SpanContext> {
     let context = TraceContextPropagator::new().extract(fields);
     Some(context.span().span_context().clone()).filter(SpanContext::is_valid)
+}
+
+fn new_trace(flags: TraceFlags) -> SpanContext {
+    let random = RandomIdGenerator::default();
+    SpanContext::new(random.new_trace_id(), random.new_span_id(), flags, false, TraceState::NONE)
 }
 
 fn as_parent(ids: SpanContext) -> Context {
@@ -235,8 +238,7 @@ mod tests {
         let id = RequestId::generate();
         let sent = sent_within(&request(CALLER, id).span());
         assert_eq!(RequestId::of(&sent), Some(id));
-        assert_eq!(sent[TRACEPARENT].to_str().unwrap()[..36], CALLER[..36]);
-        assert_ne!(sent[TRACEPARENT], CALLER, "the span is a new one in the same trace");
+        assert_eq!(sent[TRACEPARENT], CALLER);
     }
 
     #[test]
@@ -246,7 +248,7 @@ mod tests {
         let step = request("", id).span().in_scope(|| Operation::step("upload", VideoId::generate(), Some(CALLER)));
         let sent = sent_within(&step.span());
         assert_eq!(RequestId::of(&sent), Some(id));
-        assert_eq!(sent[TRACEPARENT].to_str().unwrap()[..36], CALLER[..36]);
+        assert_eq!(sent[TRACEPARENT], CALLER);
     }
 
     #[test]
