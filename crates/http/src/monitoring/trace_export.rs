@@ -11,7 +11,10 @@ use std::{
     time::Duration,
 };
 
-use opentelemetry::{Key, KeyValue, trace::TracerProvider as _};
+use opentelemetry::{
+    Key, KeyValue,
+    trace::{SpanContext, TraceState, TracerProvider as _},
+};
 use opentelemetry_otlp::{OTEL_EXPORTER_OTLP_ENDPOINT, OTEL_EXPORTER_OTLP_TRACES_ENDPOINT};
 use opentelemetry_sdk::{
     Resource,
@@ -101,7 +104,11 @@ struct Collector {
 }
 
 impl SpanExporter for Collector {
-    fn export(&self, batch: Vec<SpanData>) -> impl Future<Output = OTelSdkResult> + Send {
+    fn export(&self, mut batch: Vec<SpanData>) -> impl Future<Output = OTelSdkResult> + Send {
+        // A client can put any text into `tracestate`.
+        for SpanData { span_context: ids, .. } in &mut batch {
+            *ids = SpanContext::new(ids.trace_id(), ids.span_id(), ids.trace_flags(), false, TraceState::NONE);
+        }
         let sent = self.runtime.block_on(self.otlp.export(batch));
         match (&sent, self.is_failing.swap(sent.is_err(), Ordering::Relaxed)) {
             (Err(error), false) => {
