@@ -151,6 +151,11 @@ async fn add_if_missing(session: &Session, new: &NewNode, options: &ChangeOption
     let is_only_staged = |node: &Node| node.staged && node.partitions == 0 && node.state == NodeState::Active;
     let nodes = session.client.nodes().await?.items;
     let Some(node) = nodes.iter().rfind(|node| node.url == new.url && !is_only_staged(node)) else {
+        // Nobody watches such a command, so it must not start a drain that an operator has only prepared.
+        if !options.stage && nodes.iter().any(|node| node.staged && !is_only_staged(node)) {
+            let text = "Changes of other nodes are staged. First run `tritonctl rebalance apply` or `rebalance abort`.";
+            return Err(Failure::Failed(text.to_owned()));
+        }
         return add(session, new, options).await;
     };
     session.output.note(&format!("The cluster already has a node at {}. Nothing was changed.", node.url));

@@ -51,4 +51,6 @@ async fn node_is_added_only_once() {
     run("node add URL", 1);
     run("node drain URL --stage", 0);
     assert!(run("node add URL --if-missing", 0).contains("draining (staged)"));
+    let another = format!("node add http://127.0.0.1:{} --if-missing", free_port());
+    assert!(run(&another, 1).contains("Changes of other nodes are staged"));
 }
