@@ -53,6 +53,15 @@ x-etcd-environment: &etcd-environment
   ETCD_LOGGER: zap
   ETCD_LOG_LEVEL: warn
 
+# Without a value, a variable is passed on only if it is set.
+x-traces: &traces
+  OTEL_EXPORTER_OTLP_ENDPOINT:
+  OTEL_EXPORTER_OTLP_TRACES_ENDPOINT:
+  OTEL_EXPORTER_OTLP_HEADERS:
+  OTEL_EXPORTER_OTLP_COMPRESSION:
+  OTEL_TRACES_SAMPLER:
+  OTEL_TRACES_SAMPLER_ARG:
+
 x-storage: &storage
   <<: *member
   image: tritontube/storage:${TRITON_TAG:-local}
@@ -62,6 +71,7 @@ x-storage: &storage
     target: storage
     args: *build-args
   environment:
+    <<: *traces
     TRITON_CLUSTER_SECRET_FILE: /run/tritontube/cluster.secret
     TRITON_SECOND_SECRET_FILE: ${TRITON_SECOND_SECRET_FILE:-}
     # Without it, each container would count as a machine of its own.
@@ -96,6 +106,7 @@ x-web: &web
     - sh
   command: [web-svc]
   environment: &web-environment
+    <<: *traces
     TRITON_METADATA: etcd://etcd-1:2379,etcd-2:2379,etcd-3:2379
     TRITON_STORAGE: http://storage-1:8090,http://storage-2:8090,http://storage-3:8090,http://storage-4:8090
     TRITON_MACHINE: ${TRITON_MACHINE:-compose}
