@@ -1,0 +1,37 @@
+{{- if eq (include "tritontube.storageForm" .) "nodes" }}
+{{- $storage := list . "storage" }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {{- include "tritontube.metadata" $storage | nindent 2 }}
+spec:
+  serviceName: {{ .Release.Name }}-storage
+  replicas: {{ .Values.storage.replicas }}
+  podManagementPolicy: Parallel
+  # DNS may answer with the former address of a pod for 30 seconds. The next pod must not stop before that.
+  minReadySeconds: 40
+  selector:
+    matchLabels: {{- include "tritontube.labels" $storage | nindent 6 }}
+  {{- include "tritontube.claim" .Values.storage.volume | nindent 2 }}
+  template:
+    metadata:
+      labels: {{- include "tritontube.labels" $storage | nindent 8 }}
+      annotations: {{- include "tritontube.podAnnotations" (list .Values.storage "8090") | nindent 8 }}
+    spec:
+      {{- include "tritontube.pod" $storage | nindent 6 }}
+      {{- include "tritontube.spread" $storage | nindent 6 }}
+      terminationGracePeriodSeconds: 35
+      containers:
+        - name: storage
+          command: [tini, --, storage-svc]
+          ports: [{name: http, containerPort: 8090}]
+          resources: {{ toJson .Values.storage.resources }}
+          {{- include "tritontube.container" $storage | nindent 10 }}
+          {{- include "tritontube.probes" . | nindent 10 }}
+          {{- include "tritontube.env" (list (include "tritontube.storageEnv" . | fromYaml) .Values.env .Values.storage.env) | nindent 10 }}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/tritontube}
+            - {name: secrets, mountPath: /run/tritontube}
+      volumes:
+        - name: secrets
+          secret: {secretName: {{ .Release.Name }}-cluster, defaultMode: 288} # 0440
+{{- end }}
