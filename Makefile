@@ -14,7 +14,7 @@ test: ## Install what is missing; run the unit tests, the API tests and one jour
 test-system: ## Test with real processes, etcd, S3, speech, the browser, other people's clients and earlier releases
 	@scripts/test.sh test-system
 
-test-release: ## Test the package, the images, compose and the containers' ffmpeg, and run long fault tests (needs Docker)
+test-release: ## Test the package, the images, compose, the Helm chart and the containers' ffmpeg, and run long fault tests (needs Docker)
 	@scripts/test.sh test-release
 
 test-all: ## Run the checks and all three tiers of tests

@@ -15,6 +15,7 @@
 #   install.sh bench-engines only Garage and SeaweedFS, for the comparison with our storage
 #   install.sh prometheus    only Prometheus, for the tests of a release
 #   install.sh package  also for making the Debian package
+#   install.sh kubernetes  only Helm and the parts of Kubernetes, for the test of the chart
 #   install.sh compose  a Docker engine with Compose, and debootstrap for its base image
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
@@ -246,6 +247,21 @@ install_ffmpeg7() {
   micromamba create --yes --quiet --prefix "$PWD/.run/ffmpeg7" --override-channels --channel conda-forge 'ffmpeg=7.1.*=gpl*'
 }
 
+# Only unpacks containerd, because its package would start a server, or replace that of Docker.
+install_kubernetes() {
+  local package folder=$PWD/.run/kubernetes
+  if [ -e "$folder/installed" ]; then return 0; fi
+  command -v micromamba >/dev/null || fail "please install micromamba, and run this again"
+  say "Installing Helm and Kubernetes into .run/kubernetes"
+  rm -rf "$folder"
+  micromamba create --yes --quiet --prefix "$folder" --override-channels --channel conda-forge \
+    kubernetes-{server,node,client}=1.34 kubernetes-helm=4.2 coredns=1.8 cni-plugins=1.3 runc=1.4
+  download() { (cd "$folder" && apt-get download -qq containerd tini); }
+  download || { as_root apt-get update -q && download; } || fail "cannot download Debian's packages containerd and tini"
+  for package in "$folder"/*.deb; do dpkg-deb --extract "$package" "$folder/debian"; done
+  touch "$folder/installed"
+}
+
 # install_model FOLDER MODEL SHA256 FILE...: downloads the configuration, the weights and these further files.
 install_model() {
   local target=$1 model=$2 sha256=$3
@@ -278,6 +294,19 @@ if [ "${1:-}" = compose ]; then
   missing=()
   need docker docker-cli
   install_packages
+  exit
+fi
+if [ "${1:-}" = kubernetes ]; then
+  need python3 python3
+  need openssl openssl
+  need ffmpeg ffmpeg
+  need etcd etcd-server
+  need etcdctl etcd-client
+  need ip iproute2
+  need iptables iptables
+  install_packages
+  install_kubernetes
+  install_seaweedfs
   exit
 fi
 if [ "${1:-}" = nextest ]; then

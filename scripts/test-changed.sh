@@ -76,6 +76,7 @@ path_changed() {
   case "$1" in
     # A test runs the proxy configurations of this guide.
     docs/run/security.md) rust_tests 'test(documented_proxies::)' ;;
+    deploy/helm/* | scripts/helm-test.sh) stages+=(lint helm) ;;
     deploy/nginx-cache.conf) rust_tests 'test(behind_cache::)' ;;
     docs/run/etcd.md) rust_tests 'test(etcd_operation::)' ;;
     # A test runs the compose file of this guide.

@@ -34,6 +34,7 @@ readonly STAGES=(
   'test-release first-commands 0'
   'test-release containers 0'
   'test-release package 0'
+  'test-release helm 0'
   'test-release schemathesis 0'
   'test-release faults 0'
   'test-release ffmpeg7 0'
@@ -162,6 +163,14 @@ stage_containers() {
 stage_package() {
   build_for_users
   scripts/package-test.sh
+}
+
+stage_helm() {
+  if [ -z "${PROGRAMS:-}" ]; then
+    scripts/install.sh check
+    build_everything
+  fi
+  scripts/helm-test.sh
 }
 
 stage_ffmpeg7() { scripts/ffmpeg7.sh; }
