@@ -71,7 +71,7 @@ async fn note_success(app: &App, job: &JobRecord) {
         timelines::note_end(app, job).await;
     } else if job.kind.rules().yields {
         timelines::note(&app.store, &*app.journal, job.video_id, job.generation, &|record| {
-            record.add_finished(job, clock::now())
+            record.add_finished(job, clock::now());
         })
         .await;
     }
