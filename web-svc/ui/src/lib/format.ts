@@ -76,7 +76,7 @@ export function formatLeft(duration_ms: number): string {
   return m.shell_left({ time: isShort ? formatUnit(Math.round(duration_ms / 1000), 'second', 'short', language.current) : formatRough(duration_ms) });
 }
 
-function formatUnit(count: number, unit: string, unitDisplay: 'short' | 'long', locale: string): string {
+export function formatUnit(count: number, unit: string, unitDisplay: 'short' | 'long', locale: string): string {
   return unitFormat(locale, unit, unitDisplay).format(count);
 }
 

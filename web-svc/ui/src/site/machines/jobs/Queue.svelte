@@ -8,11 +8,15 @@
   import { toaster } from '../../../lib/toast.svelte';
   import { m } from '../../../paraglide/messages';
   import type { Health } from '../health.svelte';
+  import type { ChosenVideo } from './timeline-rows';
+  import TimelineDialog from './TimelineDialog.svelte';
+  import TimelineSearch from './TimelineSearch.svelte';
 
   const { queue }: { queue: Health['queue'] } = $props();
 
   const attempt = new Attempt();
   const headingId = $props.id();
+  let chosen = $state.raw<ChosenVideo | null>(null);
 
   async function retry(): Promise<void> {
     const { videos } = await bodyOf(api.POST('/api/v1/admin/jobs/retry'));
@@ -32,7 +36,12 @@
     <!-- Without a key, because a video that changes its state during the request can be listed twice. -->
     {#each queue.videos as video, i (i)}
       <li>
-        <a href={watchPath(video.id)}>{video.title}</a>
+        <div class="name">
+          <a href={watchPath(video.id)}>{video.title}</a>
+          <button class="button quiet" type="button" aria-label={m.machines_timeline_of(video)} onclick={() => (chosen = video)}>
+            {m.machines_timeline()}
+          </button>
+        </div>
         {#if video.state === 'failed'}
           <span class="failed">{m.machines_queue_failed()}</span>
         {:else if video.state === 'processing'}
@@ -45,7 +54,9 @@
     {/each}
   </ul>
   <p class="muted number">{queue.videos.length > 0 ? m.machines_queue_counts(queue) : m.machines_queue_empty()}</p>
+  <TimelineSearch onChoose={(video) => (chosen = video)} />
 </section>
+{#if chosen}<TimelineDialog video={chosen} onClose={() => (chosen = null)} />{/if}
 
 <style>
   li,
@@ -54,6 +65,13 @@
     gap: var(--space-1);
     padding: var(--space-3) 0;
     border-top: 1px solid var(--line);
+  }
+
+  .name {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    align-items: center;
+    gap: var(--space-3);
   }
 
   a {
