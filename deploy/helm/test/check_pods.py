@@ -36,6 +36,7 @@ class Site(Release):
             self.install()
             self.wait()
             assert "anna" in self.tritonctl("user", "list")
+            self.kubectl("delete", "secret", "anna")
             self.upload()
 
     def wait(self) -> None:

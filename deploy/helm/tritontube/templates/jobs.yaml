@@ -13,7 +13,7 @@
             sources:
               - secret: {name: {{ .Release.Name }}-cluster}
               {{- with .Values.admin.passwordSecret }}
-              - secret: {name: {{ quote . }}}
+              - secret: {name: {{ quote . }}, optional: true}
               {{- end }}
       containers:
         - name: tritonctl
