@@ -45,8 +45,11 @@ spec:
             - |
               if ! nodes=$(tritonctl --json node list); then
                 # An upgrade must be able to mend a broken site, as long as it stops no node.
-                getent hosts {{ include "tritontube.host" (list . "storage" $nodes) }} || exit 0
+                further=$(seq -f {{ include "tritontube.host" (list . "storage" "%g") }} {{ $nodes }} {{ add $nodes 31 }})
+                # The first lookup tells a missing pod from an outage of DNS.
+                if getent hosts {{ .Release.Name }}-storage && [ -z "$(getent hosts $further)" ]; then exit 0; fi
                 echo "The site cannot tell if the last storage nodes are empty. Keep storage.replicas until it answers."
+                echo "If you have not lowered it, repeat the command with --no-hooks."
                 exit 1
               fi
               status=0
