@@ -18,6 +18,7 @@ OPTIONS: Json = {
     "image": {"registry": "example.com", "pullSecrets": ["pull"]},
     "publicUrl": "https://videos.example.com",
     "ingress": {"enabled": True, "className": "any", "tlsSecret": "tls"},
+    "trustedProxies": ["10.244.0.0/16"],
     "rtmp": {"enabled": True},
     "admin": {"name": "anna", "passwordSecret": "anna"},
     "env": {"TRITON_CACHE_BYTES": 2_000_000_000, "TRITON_MACHINE": "rack"},
@@ -68,6 +69,7 @@ def check_rendering() -> None:
             "storage.replicas=2": "replicas",
             "env.TRITON_DATA_DIR=/tmp": "TRITON_DATA_DIR",
             "ingress.enabled=true": "publicUrl",
+            "ingress.enabled=true,publicUrl=https://example.com": "trustedProxies",
             "admin.name=anna": "passwordSecret",
             "etcd.existing.endpoints={etcd:2379}": "cluster.enabled",
         }.items():

@@ -8,8 +8,8 @@ image:
 
 # The address of the site, such as https://videos.example.com.
 publicUrl: ""
-# The networks of the proxies that may name the client. Narrow them to your ingress controller.
-trustedProxies: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, "fd00::/8"]
+# The networks of the proxies that may name the client, such as that of your ingress controller. No viewer may be in them.
+trustedProxies: []
 # The first administrator, and a Secret with the key `password`.
 admin:
   name: ""

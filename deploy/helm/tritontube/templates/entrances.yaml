@@ -20,6 +20,9 @@ spec:
 {{- end }}
 {{- if .Values.ingress.enabled }}
 {{- $host := (required "The ingress needs publicUrl." .Values.publicUrl | urlParse).hostname }}
+{{- if not .Values.trustedProxies }}
+{{- fail "The ingress needs trustedProxies: the network of its controller. Otherwise, all viewers share the limits of one address." }}
+{{- end }}
 ---
 # An Ingress cannot refuse a path, so /metrics leads to a closed port. A controller might skip a Service without pods.
 apiVersion: v1
