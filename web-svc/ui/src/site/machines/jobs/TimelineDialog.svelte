@@ -45,7 +45,9 @@
     {#if typeof timeline.total_ms === 'number'}
       <div>
         <h3>{describeTotal(timeline.state, timeline.total_ms)}</h3>
-        {#if typeof timeline.waited_ms === 'number'}<p class="muted">{m.machines_timeline_idle({ time: formatElapsed(timeline.waited_ms) })}</p>{/if}
+        {#if typeof timeline.waited_ms === 'number'}<p class="muted">
+            {m.machines_timeline_idle({ time: formatElapsed(timeline.waited_ms) })}
+          </p>{/if}
       </div>
     {/if}
     {#each timeline.failures as { kind, machine, attempts, at, error: cause }, i (i)}
