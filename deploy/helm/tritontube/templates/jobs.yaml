@@ -45,7 +45,7 @@ spec:
             - |
               if ! nodes=$(tritonctl --json node list); then
                 # An upgrade must be able to mend a broken site, as long as it stops no node.
-                further=$(seq -f {{ include "tritontube.host" (list . "storage" "%g") }} {{ $nodes }} {{ add $nodes 31 }})
+                further="{{ range until 32 }} {{ include "tritontube.host" (list $ "storage" (add $nodes .)) }}{{ end }}"
                 # The first lookup tells a missing pod from an outage of DNS.
                 if getent hosts {{ .Release.Name }}-storage && [ -z "$(getent hosts $further)" ]; then exit 0; fi
                 echo "The site cannot tell if the last storage nodes are empty. Keep storage.replicas until it answers."
