@@ -3,6 +3,7 @@
 mod collections;
 mod history;
 mod scopes;
+mod sending;
 mod videos;
 
 use std::{collections::HashSet, time::Duration};

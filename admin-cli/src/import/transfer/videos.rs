@@ -3,16 +3,12 @@
 use std::{
     collections::HashSet,
     io::{self, Read},
-    sync::{Arc, OnceLock},
 };
 
 use bytes::Bytes;
-use indicatif::ProgressBar;
-use reqwest::{Body, multipart::Part};
-use tokio::sync::mpsc;
 use triton_api::{
     BlobHash, Language, VideoId,
-    client::{ClientError, UploadDetails},
+    client::UploadDetails,
     rest::{
         caption::{CAPTION_BYTES_MAX, CaptionKind, CaptionOrigin},
         library::{FileIdentity, HASHED_PART_BYTES, PART_HASHES_MAX},
@@ -31,11 +27,6 @@ use crate::{
         report::{Outcome, VideoLine},
     },
 };
-
-/// Number of bytes that are read and sent at a time.
-const CHUNK_BYTES: u64 = 256 * 1024;
-/// Number of chunks that are read ahead.
-const CHUNKS_AHEAD: usize = 4;
 
 /// A video that is on the server, or that a dry run would upload.
 #[derive(Debug)]
@@ -104,7 +95,7 @@ impl Transfer<'_> {
                 return Ok(None);
             }
             None if self.report.dry_run => return Ok(Some(Arrival { outcome: Outcome::New, video: None })),
-            None => (Outcome::New, self.upload(planned, start).await?),
+            None => (Outcome::New, self.upload(file, &self.details(planned), start).await?),
         };
         if earlier != Some(video.id) {
             if outcome == Outcome::Present && !video.title.split_whitespace().eq(planned.title.split_whitespace()) {
@@ -137,7 +128,7 @@ impl Transfer<'_> {
     }
 
     /// The caller's video with this file. The whole file is only read if a video has its size and its first part.
-    async fn find(
+    pub(super) async fn find(
         &self,
         file: &SourceFile,
         start: BlobHash,
@@ -188,8 +179,8 @@ impl Transfer<'_> {
         Ok(video.is_some_and(|video| video.original_bytes != len_bytes || (video.can_manage && alike.is_empty())))
     }
 
-    async fn upload(&self, planned: &PlannedVideo, start: BlobHash) -> Result<Video, StepError> {
-        let details = UploadDetails {
+    fn details(&self, planned: &PlannedVideo) -> UploadDetails {
+        UploadDetails {
             title: Some(planned.title.clone()),
             description: Some(planned.description.clone()),
             visibility: Some(planned.visibility),
@@ -197,26 +188,7 @@ impl Transfer<'_> {
             recorded_at: planned.recorded_at.filter(|_| planned.recorded_in.is_none() || !self.can_manage),
             is_bulk: true,
             ..UploadDetails::default()
-        };
-        let (client, position) = (&self.session.client, self.bar.position());
-        let mut is_repeated = false;
-        let attempt = async || -> Result<Result<Video, StepError>, ClientError> {
-            if std::mem::replace(&mut is_repeated, true) {
-                client.check_upload().await?;
-                // The server may have got the whole file before the connection broke.
-                if let Some(found) = self.find(&planned.file, start, None).await.transpose() {
-                    return Ok(found);
-                }
-            }
-            self.bar.set_position(position);
-            let (part, read_error) = stream(&planned.file, &self.bar);
-            let sent = client.upload_with(&details, part).await;
-            match read_error.get() {
-                Some(error) => Ok(Err(io::Error::other(error.clone()).into())),
-                None => sent.map(Ok),
-            }
-        };
-        self.patiently(attempt).await?
+        }
     }
 
     /// Returns true for captions for the deaf that release 0.2.0 has imported under their plain language.
@@ -260,30 +232,4 @@ fn part_hashes(file: &SourceFile, count_max: usize) -> io::Result<Vec<BlobHash>>
         }
         Ok(hashes)
     })
-}
-
-/// The file as a field of a form. A read error breaks the request off, and is stored in the second value.
-fn stream(file: &SourceFile, bar: &ProgressBar) -> (Part, Arc<OnceLock<String>>) {
-    let (sender, mut receiver) = mpsc::channel(CHUNKS_AHEAD);
-    let read_error = Arc::new(OnceLock::new());
-    let (source, bar, error_slot) = (file.clone(), bar.clone(), Arc::clone(&read_error));
-    tokio::task::spawn_blocking(move || {
-        let read = source.read(|content| {
-            loop {
-                let mut chunk = Vec::new();
-                let count = content.take(CHUNK_BYTES).read_to_end(&mut chunk)?;
-                // The receiver is gone if the request has failed.
-                if count == 0 || sender.blocking_send(Ok(chunk)).is_err() {
-                    return Ok(());
-                }
-                bar.inc(count as u64);
-            }
-        });
-        if let Err(error) = read {
-            error_slot.get_or_init(|| error.to_string());
-            drop(sender.blocking_send(Err(error)));
-        }
-    });
-    let body = Body::wrap_stream(futures_util::stream::poll_fn(move |context| receiver.poll_recv(context)));
-    (Part::stream_with_length(body, file.len_bytes).file_name(file.name.clone()), read_error)
 }
