@@ -33,7 +33,6 @@ pub use audit::{AuditDetail, NotedChange, Unaudited};
 pub use expired_records::ExpiredRecords;
 pub use identity::{Identity, Person, open_mode::is_proxied};
 pub use passwords::login_limits::Guesser;
-pub use people::spreadsheets::cell_text::write as text_cell;
 pub use permission::{
     admitted::{Admitted, Lent, Watchable, who_can_watch},
     finds, gets_feedback, is_in_charge_of, is_visible, list_viewer, may, may_borrowed, may_collection, may_discuss,
@@ -44,3 +43,4 @@ pub use permission::{
 pub use routes::{document_security, routes};
 pub use second_factor::demanded_roles;
 pub use triton_records::audience::Action;
+pub use triton_spreadsheet::cell_text::write as text_cell;

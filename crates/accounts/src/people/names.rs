@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use icu_properties::{CodePointSetData, props::DefaultIgnorableCodePoint};
 use triton_api::{
     ProblemType,
     rest::account::{GROUP_CHARS_MAX, GROUPS_MAX, NAME_CHARS_MAX, folded_name},
 };
 use triton_http::ApiError;
 use triton_records::RecordKey;
+use triton_spreadsheet::{visible_form, with_visibility};
 
 /// The audit log has these names for callers without an account.
 const RESERVED: [&str; 2] = ["local", "cluster secret"];
@@ -113,37 +113,6 @@ fn check_visible(name: &str, what: &str) -> Result<(), ApiError> {
     let code = u32::from(invisible);
     let detail = format!("The {what} contains an invisible character (U+{code:04X}). Type it instead of pasting it.");
     Err(ApiError::new(ProblemType::Unprocessable, detail))
-}
-
-/// The characters of a name, each with true if people can see its effect.
-fn with_visibility(name: &str) -> impl Iterator<Item = (char, bool)> {
-    let earlier = std::iter::once(' ').chain(name.chars());
-    name.chars().zip(earlier).map(|(character, before)| {
-        let is_visible = match character {
-            // The ordinary space, and that of Chinese and Japanese.
-            ' ' | '\u{3000}' => true,
-            // Joiners and variation selectors shape Persian, Indic and East Asian scripts, and emoji. The alphabets
-            // before Arabic do not use them.
-            '\u{200c}' | '\u{200d}' | '\u{180b}'..='\u{180f}' | '\u{fe00}'..='\u{fe0f}' | '\u{e0100}'..='\u{e01ef}' => {
-                before >= '\u{600}' && before != character
-            }
-            // The empty cell of Braille.
-            '\u{2800}' => false,
-            _ => {
-                let is_ignorable = CodePointSetData::new::<DefaultIgnorableCodePoint>().contains(character);
-                !(is_ignorable || character.is_whitespace() || character.is_control())
-            }
-        };
-        (character, is_visible)
-    })
-}
-
-/// Removes the invisible characters, and replaces unusual spaces with the ordinary one.
-pub(crate) fn visible_form(name: &str) -> String {
-    let visible = with_visibility(name).filter_map(|(character, is_visible)| {
-        if is_visible { Some(character) } else { character.is_whitespace().then_some(' ') }
-    });
-    visible.collect::<String>().trim().to_owned()
 }
 
 /// The form in which the names of groups are compared.

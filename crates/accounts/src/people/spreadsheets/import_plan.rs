@@ -6,10 +6,10 @@ use triton_api::rest::{
     account::{GROUPS_MAX, Role, folded_name},
     people::{ImportedPerson, PeopleImport, RowProblem},
 };
+use triton_spreadsheet::{LIST_SEPARATORS, misreadings};
 
 use super::{
     import_note::Note,
-    legacy_encodings,
     people_file::{GroupCell, LeftOut, PeopleFile, PersonRow},
     row_problem::Reason,
 };
@@ -22,7 +22,6 @@ use crate::{
 };
 
 const PROBLEMS_MAX: usize = 100;
-const LIST_SEPARATORS: [char; 4] = [',', ';', '|', '\n'];
 
 /// The people by the folded form of their user name.
 pub(crate) fn by_name(users: &[UserRecord]) -> HashMap<String, &UserRecord> {
@@ -92,7 +91,7 @@ impl Planner<'_> {
         let email = email.filter(|_| user.is_none_or(takes_email));
         let (name, display_name, role) = if let Some(user) = user {
             let differs = |given: String| {
-                let spellings = legacy_encodings::misreadings(&given);
+                let spellings = misreadings(&given);
                 spellings.iter().chain([&given]).all(|one| folded_name(one) != folded_name(&user.display_name))
             };
             // Otherwise, a namesake would get the groups, and the person in the file would get no account.

@@ -1,9 +1,7 @@
 //! Reads and writes the files with which administrators import people.
 
-pub(crate) mod cell_text;
 pub(crate) mod import_note;
 pub(crate) mod import_plan;
-mod legacy_encodings;
 pub(crate) mod links_file;
 pub(crate) mod people_file;
 pub(crate) mod row_problem;

@@ -15,13 +15,11 @@ use triton_api::{
         people::{IMPORTED_PEOPLE_MAX, ImportNote, RowProblem},
     },
 };
+use triton_spreadsheet::{Row, cell_text, possible_headers, rows, text_of};
 
 use self::columns::Column;
-use super::{cell_text, import_note::Note, row_problem::Reason};
+use super::{import_note::Note, row_problem::Reason};
 
-const SEPARATORS: [u8; 3] = *b"\t;,";
-/// The header is among the first rows that are not empty.
-const HEADER_ROWS_MAX: usize = 50;
 /// The first words of rows that sum up a list.
 const SUMS: [&str; 6] = ["total", "sum", "count", "summe", "gesamt", "anzahl"];
 
@@ -64,13 +62,6 @@ pub(crate) struct GroupCell {
     pub(crate) is_list: bool,
 }
 
-/// A row that is not empty.
-struct Row {
-    number: usize,
-    cells: Vec<String>,
-    has_open_quote: bool,
-}
-
 struct Header {
     separator: u8,
     row: Row,
@@ -80,28 +71,22 @@ struct Header {
     gave_only_user_names: bool,
 }
 
-impl Row {
-    /// The filled cell in such a column.
-    fn cell(&self, columns: &[Column], wanted: Column) -> Option<&str> {
-        let mut cells = columns.iter().zip(&self.cells);
-        cells.find(|(column, cell)| **column == wanted && !cell.is_empty()).map(|(_, cell)| cell.as_str())
-    }
+/// The filled cell in such a column.
+fn filled_cell<'a>(row: &'a Row, columns: &[Column], wanted: Column) -> Option<&'a str> {
+    let mut cells = columns.iter().zip(&row.cells);
+    cells.find(|(column, cell)| **column == wanted && !cell.is_empty()).map(|(_, cell)| cell.as_str())
+}
 
-    fn display_name(&self, columns: &[Column]) -> Option<String> {
-        let cell = |wanted: Column| self.cell(columns, wanted);
-        let parts: Vec<&str> =
-            [Column::FirstName, Column::LastName, Column::SecondLastName].into_iter().filter_map(cell).collect();
-        cell(Column::DisplayName).map(str::to_owned).or((!parts.is_empty()).then(|| parts.join(" ")))
-    }
+fn display_name_in(row: &Row, columns: &[Column]) -> Option<String> {
+    let cell = |wanted: Column| filled_cell(row, columns, wanted);
+    let parts: Vec<&str> =
+        [Column::FirstName, Column::LastName, Column::SecondLastName].into_iter().filter_map(cell).collect();
+    cell(Column::DisplayName).map(str::to_owned).or((!parts.is_empty()).then(|| parts.join(" ")))
 }
 
 /// Reads a file. Returns an error if the problem concerns all rows.
 pub(crate) fn read(file: &[u8]) -> Result<PeopleFile, RowProblem> {
-    let text = cell_text::decode(file);
-    // Files of Excel, LibreOffice and Numbers are ZIP archives or other binary formats.
-    if file.starts_with(b"PK\x03\x04") || text.contains('\0') {
-        return Err(Reason::NotCsv.at(1, ""));
-    }
+    let text = text_of(file).ok_or_else(|| Reason::NotCsv.at(1, ""))?;
     let header = find_header(&text).ok_or_else(|| Reason::NoHeader.at(1, ""))?;
     let mut found = PeopleFile { separator: header.separator, ..PeopleFile::default() };
     for (index, (column, name)) in header.columns.iter().zip(&header.row.cells).enumerate() {
@@ -133,15 +118,16 @@ pub(crate) fn read(file: &[u8]) -> Result<PeopleFile, RowProblem> {
 
 impl PeopleFile {
     fn add_people(&mut self, header: &Header, rows: &[Row]) {
-        let has_school_roles =
-            rows.iter().any(|row| row.cell(&header.columns, Column::Role).and_then(cell_values::school_role).is_some());
+        let has_school_roles = rows
+            .iter()
+            .any(|row| filled_cell(row, &header.columns, Column::Role).and_then(cell_values::school_role).is_some());
         let mut guessed_roles = HashSet::new();
         for row in rows {
             if check_shape(header, row).is_ok() && self.leave_out_if_marked(header, row) {
                 continue;
             }
             let mut person = person(header, row);
-            if let (Ok(person), Some(word)) = (&mut person, row.cell(&header.columns, Column::Role)) {
+            if let (Ok(person), Some(word)) = (&mut person, filled_cell(row, &header.columns, Column::Role)) {
                 // The administrators of a school are its office, who must not get everybody's private videos.
                 if has_school_roles && person.role == Some(Role::Admin) {
                     person.role = Some(Role::Creator);
@@ -162,7 +148,7 @@ impl PeopleFile {
     /// Returns true if the row is left out.
     fn leave_out_if_marked(&mut self, header: &Header, row: &Row) -> bool {
         let today = TimeZone::UTC.to_datetime(clock::now()).date();
-        let name = row.cell(&header.columns, Column::UserName).unwrap_or("?");
+        let name = filled_cell(row, &header.columns, Column::UserName).unwrap_or("?");
         let cells = header.columns.iter().zip(&header.row.cells).zip(&row.cells);
         let mut unclear = None;
         for ((column, title), cell) in cells.filter(|(_, cell)| !cell.is_empty()) {
@@ -183,43 +169,17 @@ impl PeopleFile {
 
 /// Finds the separator and the row that give the most known columns.
 fn find_header(text: &str) -> Option<Header> {
-    let candidates = SEPARATORS.into_iter().flat_map(|separator| {
-        let header = move |row: Row| {
-            let columns = columns::columns(&row.cells)?;
-            let own_columns = columns::own_columns(&row.cells);
-            let email_column = columns::email_column(&row.cells);
-            let gave_only_user_names = columns::gave_only_user_names(&row.cells);
-            Some(Header { separator, row, columns, own_columns, email_column, gave_only_user_names })
-        };
-        rows(text, separator).take(HEADER_ROWS_MAX).filter_map(header)
+    let candidates = possible_headers(text).filter_map(|(separator, row)| {
+        let columns = columns::columns(&row.cells)?;
+        let own_columns = columns::own_columns(&row.cells);
+        let email_column = columns::email_column(&row.cells);
+        let gave_only_user_names = columns::gave_only_user_names(&row.cells);
+        Some(Header { separator, row, columns, own_columns, email_column, gave_only_user_names })
     });
     candidates.max_by_key(|Header { separator, row, columns, .. }| {
         let known = columns.iter().filter(|column| column.is_stored()).count();
         (known, Reverse(row.number), columns.len(), text.matches(char::from(*separator)).count())
     })
-}
-
-fn rows(text: &str, separator: u8) -> impl Iterator<Item = Row> {
-    let mut reader =
-        csv::ReaderBuilder::new().delimiter(separator).has_headers(false).flexible(true).from_reader(text.as_bytes());
-    let (mut record, mut start, mut number) = (csv::StringRecord::new(), 0, 0);
-    let all = std::iter::from_fn(move || {
-        // Reading valid UTF-8 from memory cannot fail.
-        reader.read_record(&mut record).ok().filter(|has_record| *has_record)?;
-        let end = usize::try_from(reader.position().byte()).ok()?;
-        let source = text.get(std::mem::replace(&mut start, end)..end)?;
-        // The reader skips empty lines, but a spreadsheet counts them.
-        number += 1 + source.len() - source.trim_start_matches('\n').len();
-        let has_open_quote = record.as_slice().contains('\n') && source.matches('"').count() % 2 == 1;
-        Some(Row { number, cells: record.iter().map(unquoted).collect(), has_open_quote })
-    });
-    all.filter(|row| row.cells.iter().any(|cell| !cell.is_empty()))
-}
-
-/// The reader keeps the quotation marks of a cell if a space comes before them.
-fn unquoted(cell: &str) -> String {
-    let inner = cell.strip_prefix(' ').and_then(|rest| rest.trim().strip_prefix('"')?.strip_suffix('"'));
-    inner.map_or_else(|| cell_text::read(cell), |inner| cell_text::read(&inner.replace("\"\"", "\"")))
 }
 
 fn person(header: &Header, row: &Row) -> Result<PersonRow, RowProblem> {
@@ -230,7 +190,7 @@ fn person(header: &Header, row: &Row) -> Result<PersonRow, RowProblem> {
     if let Some((_, cell)) = filled().find(|(column, cell)| is_needed(**column) && cell_text::is_damaged(cell)) {
         return Err(Reason::DamagedText.at(row.number, cell));
     }
-    let cell = |wanted: Column| row.cell(&header.columns, wanted);
+    let cell = |wanted: Column| filled_cell(row, &header.columns, wanted);
     let name = cell(Column::UserName).ok_or_else(|| Reason::NoUserName.at(row.number, ""))?;
     let is_sum = folded_name(name).split([' ', ':']).next().is_some_and(|word| SUMS.contains(&word));
     let has_only_numbers = filled().all(|(column, cell)| *column == Column::UserName || cell.parse::<f64>().is_ok());
@@ -242,10 +202,9 @@ fn person(header: &Header, row: &Row) -> Result<PersonRow, RowProblem> {
         let known = cell_values::own_role(name).or_else(|| cell_values::school_role(name));
         known.ok_or_else(|| Reason::UnknownRole.at(row.number, name))
     };
-    let display_name = row.display_name(&header.columns).filter(|name| !cell_text::is_damaged(name));
-    let former_display_name = row
-        .display_name(&header.own_columns)
-        .or_else(|| row.cell(&header.own_columns, Column::UserName).map(str::to_owned))
+    let display_name = display_name_in(row, &header.columns).filter(|name| !cell_text::is_damaged(name));
+    let former_display_name = display_name_in(row, &header.own_columns)
+        .or_else(|| filled_cell(row, &header.own_columns, Column::UserName).map(str::to_owned))
         .filter(|former| display_name.as_ref() != Some(former));
     let groups = filled().filter(|(column, _)| matches!(column, Column::Group | Column::Groups));
     let group =

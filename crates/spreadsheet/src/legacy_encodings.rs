@@ -22,7 +22,7 @@ pub(super) fn decode(file: &[u8]) -> String {
 }
 
 /// The forms in which release 0.4.0 stored this name from a file of a Mac, and of DOS.
-pub(super) fn misreadings(name: &str) -> [String; 2] {
+pub fn misreadings(name: &str) -> [String; 2] {
     let byte_of = |letter: char| match u8::try_from(letter) {
         Ok(byte) if byte.is_ascii() => byte,
         _ => DOS_LETTERS.chars().zip(0x80..=0xff).find(|(known, _)| *known == letter).map_or(0, |(_, byte)| byte),

@@ -5,8 +5,7 @@ use std::borrow::Cow;
 use encoding_rs::{Encoding, UTF_16BE, UTF_16LE};
 use unicode_normalization::UnicodeNormalization as _;
 
-use super::legacy_encodings;
-use crate::people::names::visible_form;
+use crate::{legacy_encodings, visible_form};
 
 /// Decodes UTF-8, UTF-16 or an older Western encoding, and ends all lines with `\n`.
 pub(crate) fn decode(file: &[u8]) -> String {
@@ -17,6 +16,11 @@ pub(crate) fn decode(file: &[u8]) -> String {
     };
     // Some programs end a file with Ctrl+Z or with zeros.
     text.trim_end_matches(['\u{1a}', '\0']).replace("\r\r\n", "\n").replace("\r\n", "\n").replace('\r', "\n")
+}
+
+/// Returns false if the file has an older encoding, which can only be guessed.
+pub fn is_unicode(file: &[u8]) -> bool {
+    Encoding::for_bom(file).is_some() || utf_16_without_mark(file).is_some() || is_mostly_utf_8(file)
 }
 
 /// Headers and separators are ASCII, so every second byte of them is zero.
@@ -34,7 +38,7 @@ fn is_mostly_utf_8(file: &[u8]) -> bool {
 }
 
 /// Returns true if a text shows the signs of a wrong encoding, such as `JÃ¼rgen` or `JŸrgen`.
-pub(crate) fn is_damaged(text: &str) -> bool {
+pub fn is_damaged(text: &str) -> bool {
     let is_wrong = |(before, letter): (char, char)| match letter {
         '\u{fffd}' | '\u{80}'..='\u{9f}' => true,
         '\u{a1}'..='\u{bf}' | '–' | 'œ' if before == 'Ã' => true,
@@ -46,7 +50,7 @@ pub(crate) fn is_damaged(text: &str) -> bool {
 }
 
 /// The text of a cell, without the marks that keep it text in a spreadsheet, and without invisible characters.
-pub(crate) fn read(cell: &str) -> String {
+pub fn read(cell: &str) -> String {
     let cell = cell.trim();
     // Control characters are a sign of damage, so the checks of names have to see them.
     if cell.contains(|letter: char| letter.is_control() && !letter.is_ascii_whitespace()) {
