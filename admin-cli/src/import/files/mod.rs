@@ -1,6 +1,7 @@
 //! The files in folders and ZIP archives, behind one type.
 
 mod archive;
+mod camera_chapters;
 mod code_page;
 mod duration;
 mod skipped;

@@ -11,7 +11,7 @@ use icu_collator::{
     CollatorBorrowed, CollatorPreferences, options::CollatorOptions, preferences::CollationNumericOrdering,
 };
 
-use super::{IGNORE_FILES, SourceFile, archive, name_of, skipped::Skipped};
+use super::{IGNORE_FILES, SourceFile, archive, camera_chapters::sorted_as, name_of, skipped::Skipped};
 use crate::{failure::Failure, import::plan::Remarks};
 
 /// Maximum number of files in one import.
@@ -36,7 +36,7 @@ pub(in crate::import) fn list(paths: &[PathBuf], remarks: &mut Remarks) -> Resul
     let mut files = walk.files;
     files.sort_by(|a, b| {
         let by_folder = collator.compare(&a.folder().to_string_lossy(), &b.folder().to_string_lossy());
-        by_folder.then_with(|| collator.compare(a.stem(), b.stem())).then_with(|| a.path.cmp(&b.path))
+        by_folder.then_with(|| collator.compare(&sorted_as(a.stem()), &sorted_as(b.stem()))).then_with(|| a.path.cmp(&b.path))
     });
     Ok(files)
 }

@@ -109,3 +109,11 @@ fn playlist_is_found_whatever_follows_its_title() {
         );
     }
 }
+
+#[test]
+fn parts_of_a_camera_recording_follow_each_other() {
+    let names = ["Beach", "GOPR0007", "GP010007", "GOPR0008", "GX010041", "GX020041", "GH010042", "GX010043", "Zoo"];
+    let (plan, _) = plan_of(&names.map(|name| clip(&format!("{name}.MP4"), 1)));
+    let titles: Vec<&str> = plan.playlists[0].videos.iter().map(|index| plan.videos[*index].title.as_str()).collect();
+    assert_eq!(titles, names);
+}
