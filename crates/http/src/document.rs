@@ -199,6 +199,9 @@ pub fn docs(assemble: impl FnOnce() -> OpenApi + Send + 'static) -> Router {
     let page: Router = SwaggerUi::new("/docs").into();
     page.route("/openapi.json", get(move || std::future::ready(Json(LazyLock::force(&document)).into_response())))
         .route("/docs/swagger-initializer.js", script(include_str!("../swagger/swagger-initializer.js")))
+        .route("/docs/first-steps.mjs", script(include_str!("../swagger/first-steps.mjs")))
+        .route("/docs/operation-filter.mjs", script(include_str!("../swagger/operation-filter.mjs")))
+        .route("/docs/small-documents.mjs", script(include_str!("../swagger/small-documents.mjs")))
         .route("/docs/sign-request.mjs", script(include_str!("../swagger/sign-request.mjs")))
         .route("/docs/blake3.mjs", script(include_str!("../swagger/blake3.mjs")))
 }

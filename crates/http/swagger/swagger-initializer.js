@@ -13,13 +13,17 @@ function emptyOptionalFields({ React }) {
 
 addEventListener('load', async () => {
   const { signRequest } = await import('./sign-request.mjs');
+  const { firstSteps, withPlaybackAddress } = await import('./first-steps.mjs');
+  const { operationFilter } = await import('./operation-filter.mjs');
+  const { smallDocuments } = await import('./small-documents.mjs');
   window.ui = window.SwaggerUIBundle({
     url: '/openapi.json',
     dom_id: '#swagger-ui',
     deepLinking: true,
+    docExpansion: 'none',
     // The default would tell swagger.io the address of this service.
     validatorUrl: null,
-    plugins: [emptyOptionalFields],
-    requestInterceptor: signRequest,
+    plugins: [emptyOptionalFields, firstSteps, operationFilter, smallDocuments],
+    requestInterceptor: async (request) => signRequest(await withPlaybackAddress(request)),
   });
 });
