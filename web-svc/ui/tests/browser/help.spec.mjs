@@ -27,6 +27,11 @@ test('Help leads to the guides and their pictures, also before signing in', asyn
     await admin.picture('help-reference');
   });
 
+  await test.step('the former name of a page still opens it', async () => {
+    await admin.visit('/help/use/courses');
+    await expect(article.getByRole('heading', { level: 1 })).toContainText('Moodle');
+  });
+
   await test.step('an unknown page leads home', async () => {
     await admin.visit('/help/use/nothing');
     await expect(page.locator('main .empty [href="/"]')).toBeVisible();

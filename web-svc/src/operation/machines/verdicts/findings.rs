@@ -1,4 +1,4 @@
-//! Lists the problems of an installation, and advice. `docs/run/machines.md` has a table of the codes.
+//! Lists the problems of an installation, and advice. `docs/reference/findings.md` explains the codes.
 
 use std::cmp::Reverse;
 

@@ -10,7 +10,10 @@ export const FIRST_PAGE = 'use/README';
 
 const PAGES = import.meta.glob<ManualPage>(['./README.md', './*/*.md'], { base: '../../../../../docs' });
 
+/** Bookmarks keep the names that pages had in earlier releases. */
+const RENAMED = new Map([['use/courses', 'use/moodle']]);
+
 /** Returns null if the manual has no such page. */
 export async function loadPage(name: string): Promise<ManualPage | null> {
-  return (await PAGES[`./${name}.md`]?.()) ?? null;
+  return (await PAGES[`./${RENAMED.get(name) ?? name}.md`]?.()) ?? null;
 }
