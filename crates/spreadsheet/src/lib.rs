@@ -25,7 +25,7 @@ pub struct Row {
     pub has_open_quote: bool,
 }
 
-/// Decodes a file. Returns `None` for the own formats of Excel, LibreOffice and Numbers, and for other binary files.
+/// Decodes a file. Returns `None` for the own formats of spreadsheets, and for other binary files.
 pub fn text_of(file: &[u8]) -> Option<String> {
     let text = cell_text::decode(file);
     (!file.starts_with(b"PK\x03\x04") && !text.contains('\0')).then_some(text)
