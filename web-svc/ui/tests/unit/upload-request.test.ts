@@ -1,10 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { encodeMetadata, explainSetback, explainUpload, isWorthRetrying, refusalOf } from '../../src/video/transfer/upload-request';
+import { encodeMetadata, explainSetback, explainUpload, inOneLine, isWorthRetrying, refusalOf } from '../../src/video/transfer/upload-request';
 import { noAnswer, RequestFailed } from '../../src/api/problem';
 
 describe('an upload request', () => {
   it('encodes its metadata, also names with emoji', () => {
     expect(encodeMetadata({ filename: 'clip.mp4', filetype: '', title: 'Å🎬' })).toBe('filename Y2xpcC5tcDQ=,title w4Xwn46s');
+  });
+
+  it.each(['Upload the whole file', 'Upload the whole file.'])('ends the reason "%s" with one full stop', (detail) => {
+    const error = new RequestFailed({ type: 'about:blank', title: 'Not a video', status: 422, detail });
+    expect(inOneLine(explainUpload(error, { name: 'a.mp4', size_bytes: 1 }, null))).toContain('. Upload the whole file. Choose another');
+    expect(explainSetback(error)).toMatch(/^Not a video\. Upload the whole file\. \w/);
   });
 
   it('is tried again where that can help', () => {

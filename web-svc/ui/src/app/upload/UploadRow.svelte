@@ -18,7 +18,7 @@
   import type { UploadItem } from './upload-item.svelte';
   import UploadNotes from './UploadNotes.svelte';
   import { uploadQueue as queue } from './upload-queue.svelte';
-  import { explainSetback } from '../../video/transfer/upload-request';
+  import { explainSetback, inOneLine } from '../../video/transfer/upload-request';
 
   interface Props {
     item: UploadItem;
@@ -56,8 +56,7 @@
   const status: Status = $derived.by(() => {
     const share = formatPercent(item.share);
     if (item.error) {
-      const { what, why, todo } = item.error;
-      return { text: [`${what}.`, why?.replace(/\.?$/, '.'), todo].filter(Boolean).join(' '), tone: 'danger', icon: CircleAlert };
+      return { text: inOneLine(item.error), tone: 'danger', icon: CircleAlert };
     }
     switch (item.stage) {
       case 'sending':

@@ -119,8 +119,12 @@ export function refusalOf(error: Error | DetailedError): RequestFailed {
 /** Explains why an upload waits before it tries again by itself. */
 export function explainSetback(error: RequestFailed): string {
   if (error.problem.status === 0) return m.upload_offline();
-  const { what, why } = explain(error);
-  return [`${what}.`, why, m.upload_tries_again()].filter(Boolean).join(' ');
+  return inOneLine({ ...explain(error), todo: m.upload_tries_again() });
+}
+
+/** Joins the parts of an explanation. Titles and some of the server's reasons have no full stop. */
+export function inOneLine({ what, why, todo }: Explanation): string {
+  return [`${what}.`, why?.replace(/[^.!?]$/, '$&.'), todo].filter(Boolean).join(' ');
 }
 
 /** Why a file was not uploaded, and what helps. `free_bytes` is the person's own space, or null without a limit. */

@@ -6,7 +6,7 @@
   import { statusOf } from '../../../api/problem';
   import { m } from '../../../paraglide/messages';
   import { timeLeft } from '../../../video/transfer/transfer';
-  import { explainSetback, explainUpload } from '../../../video/transfer/upload-request';
+  import { explainSetback, explainUpload, inOneLine } from '../../../video/transfer/upload-request';
   import type { HandedFile } from './handed-file.svelte';
   import type { Submission } from './submission.svelte';
 
@@ -30,8 +30,7 @@
     if (isTooLarge) return { tone: 'danger', text: m.hand_in_too_large({ size, free: formatBytes(submission.link?.bytes_left ?? 0) }) };
     if (file.stage === 'interrupted') return { tone: 'warning', text: m.hand_in_interrupted({ share: formatPercent(file.share) }) };
     if (file.error) {
-      const { what, why, todo } = explainUpload(file.error, file, null);
-      return { tone: 'danger', text: [`${what}.`, why, todo].filter(Boolean).join(' ') };
+      return { tone: 'danger', text: inOneLine(explainUpload(file.error, file, null)) };
     }
     if (file.setback) return { tone: 'warning', text: explainSetback(file.setback) };
     if (file.stage === 'sending') return { tone: 'plain', text: progress() };
