@@ -39,6 +39,7 @@ readonly STAGES=(
   'test-release faults 0'
   'test-release ffmpeg7 0'
   'test-release long-tests 0'
+  'test-release long-browser 0'
   'test-release monitoring 0'
   'test-release parakeet 0'
 )
@@ -118,7 +119,13 @@ stage_short_faults() { scripts/rust-tests.sh "($RUST_TESTS) & $SHORT_FAULT_TESTS
 
 stage_browser() {
   use_memory_for_files
-  with_quick_ffmpeg playwright_test browser --project pages
+  with_quick_ffmpeg playwright_test browser --project pages --grep-invert @release
+}
+
+stage_long_browser() {
+  build_everything
+  use_memory_for_files
+  with_quick_ffmpeg playwright_test long-browser --project pages --grep @release
 }
 
 stage_checkers() {

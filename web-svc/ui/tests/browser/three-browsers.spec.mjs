@@ -1,14 +1,14 @@
 /** The same journey in Chromium, Firefox and WebKit, because each of them has its own code for media. */
 
 import { existsSync } from 'node:fs';
-import { appendFile, mkdtemp } from 'node:fs/promises';
+import { mkdtemp } from 'node:fs/promises';
 import path from 'node:path';
 import { FIREFOX, openFirefox } from './drivers/firefox.mjs';
 import { openChromium } from './drivers/playwright.mjs';
 import { Visitor } from './drivers/visitor.mjs';
 import { openWebKit } from './drivers/webkit.mjs';
 import { readCaptions } from './support/caption-places.mjs';
-import { test as base, expect } from './support/fixtures.mjs';
+import { test as base, cannotTest, expect } from './support/fixtures.mjs';
 import { startWithHeldEncoder } from './support/held-encoder.mjs';
 import { ENCODING_MS, prepared } from './support/installation.mjs';
 import { Sender } from './support/sender.mjs';
@@ -153,11 +153,4 @@ async function send({ installation, request }, method, address, data) {
   const response = await request.fetch(`${installation.url}/api/v1/${address}`, { method, headers, data });
   await expect(response).toBeOK();
   return response.json();
-}
-
-/** Skips a test, and lists it in the summary of the run. In CI, it fails. */
-async function cannotTest(what) {
-  expect(process.env.CI, `CI must test ${what}`).toBeFalsy();
-  if (process.env.TEST_REPORTS) await appendFile(path.join(process.env.TEST_REPORTS, 'not-tested.txt'), `NOT TESTED: ${what}\n`);
-  test.skip(true, what);
 }

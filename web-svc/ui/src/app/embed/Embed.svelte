@@ -1,6 +1,7 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import Frame from './Frame.svelte';
+  import { isOpenVideo } from './playerjs/open-access';
   import { watchPath } from '../../lib/routing/route';
   import { m } from '../../paraglide/messages';
   import { WatchedVideo } from '../../video/details/watched-video.svelte';
@@ -26,4 +27,4 @@
   });
 </script>
 
-<Frame video={watched.video} {message} page={watchPath(id)} {start_s} {autoplay} onMissing={() => watched.renew()} />
+<Frame video={watched.video} {message} page={watchPath(id)} {start_s} {autoplay} isOpen={isOpenVideo} onMissing={() => watched.renew()} />

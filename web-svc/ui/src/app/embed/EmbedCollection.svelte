@@ -1,12 +1,14 @@
 <script lang="ts">
   import { SkipBack, SkipForward } from 'lucide';
   import { onMount, untrack } from 'svelte';
+  import { isPlayable } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
   import LinkPassword from '../../library/guest/LinkPassword.svelte';
   import { Playlist } from '../../library/guest/playlist.svelte';
   import { guestCollectionPath, watchPath } from '../../lib/routing/route';
   import { m } from '../../paraglide/messages';
   import Frame from './Frame.svelte';
+  import { isOpenEntry } from './playerjs/open-access';
 
   interface Props {
     /** The id of a collection that everybody can open, or else the token of a guest link. */
@@ -17,7 +19,8 @@
   const { id = '', token, autoplay }: Props = $props();
 
   // A frame shows one collection as long as it exists.
-  const playlist = untrack(() => new Playlist(token ? { token } : { id }));
+  const source = untrack(() => (token ? { token } : { id }));
+  const playlist = new Playlist(source);
   const video = $derived(playlist.current);
   const page = $derived(token ? guestCollectionPath(token, video?.id) : watchPath(video?.id ?? '', undefined, undefined, id));
   const message = $derived.by(() => {
@@ -30,6 +33,11 @@
     void playlist.load();
     return () => playlist.close();
   });
+
+  function playOn(loop: boolean): void {
+    if (playlist.hasNext) void playlist.playNext();
+    else if (loop) playlist.play(playlist.videos.find(isPlayable));
+  }
 </script>
 
 {#if playlist.locked && token}
@@ -40,8 +48,10 @@
     {message}
     {page}
     autoplay={autoplay || playlist.hasMoved}
+    of="collection"
+    isOpen={(shown) => isOpenEntry(shown, source, playlist.password)}
     onMissing={() => playlist.renew()}
-    onEnded={() => void playlist.playNext()}
+    onEnded={playlist.hasNext || playlist.previous ? playOn : undefined}
   >
     {#if video}
       <nav data-theme="dark" aria-label={playlist.content?.collection.title}>

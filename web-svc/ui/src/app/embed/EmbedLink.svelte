@@ -22,6 +22,9 @@
     return guest.error ? `${guest.error.what}. ${guest.error.todo}` : null;
   });
 
+  /** The link of a video shows everybody the same. */
+  const isOpen = (): Promise<boolean> => Promise.resolve(true);
+
   onMount(() => {
     void guest.load();
     return () => guest.close();
@@ -31,7 +34,7 @@
 {#if guest.locked}
   <main><LinkPassword {guest} /></main>
 {:else}
-  <Frame video={guest.content} {message} page={guestPath(token)} {start_s} {autoplay} onMissing={() => guest.renew()} />
+  <Frame video={guest.content} {message} page={guestPath(token)} {start_s} {autoplay} {isOpen} onMissing={() => guest.renew()} />
 {/if}
 
 <style>

@@ -1,11 +1,13 @@
 <script lang="ts">
-  import type { Snippet } from 'svelte';
-  import { attendanceOf, isPlayable, type Video } from '../../api/video';
+  import { untrack, type Snippet } from 'svelte';
+  import { session } from '../../api/session.svelte';
+  import { isPlayable, type Video } from '../../api/video';
   import { m } from '../../paraglide/messages';
-  import LazyPlayer from '../../video/player/LazyPlayer.svelte';
-  import { PlayerState } from '../../video/player/player-state.svelte';
   import { site } from '../../components/branding/site.svelte';
-  import AttendanceNote from '../../library/statistics/attendance/AttendanceNote.svelte';
+  import { parseOptions } from './frame-options';
+  import FramePlayer from './FramePlayer.svelte';
+  import { followOpenAccess } from './playerjs/open-access';
+  import { ERRORS, Receiver } from './playerjs/receiver';
 
   interface Props {
     /** Null while the video loads. */
@@ -16,14 +18,45 @@
     page: string;
     start_s?: number;
     autoplay: boolean;
+    of?: 'video' | 'collection';
+    /** Returns true if strangers get this video, too. Only then may the embedding page know of it. */
+    isOpen(id: string): Promise<boolean>;
     onMissing(): Promise<boolean>;
-    onEnded?(): void;
+    /** Plays another video. Without it, `loop` repeats this one. */
+    onEnded?(loop: boolean): void;
     /** A bar below the player. */
     children?: Snippet;
   }
-  const { video, message, page, start_s, autoplay, onMissing, onEnded, children }: Props = $props();
+  const { video, message, page, start_s, autoplay, of = 'video', isOpen, onMissing, onEnded, children }: Props = $props();
+
+  const options = untrack(() => parseOptions(location.search, of));
+  const receiver = window.parent === window ? null : new Receiver(window);
+
+  const id = $derived(video?.id);
+  /** A narrower audience changes the media address, so an answer of the server counts only for one address. */
+  const address = $derived(video?.playback?.dash ?? id);
+  let openAddress: string | null = $state(null);
+  /** This lasts. In a collection, the silence would otherwise reveal the length of the restricted video. */
+  let isRestricted = $state(false);
+  const isUnavailable = $derived(isRestricted || message !== null);
+  const allowedReceiver = $derived(!isUnavailable && openAddress === address ? receiver : null);
+
+  $effect(() => {
+    const asked = address;
+    if (!receiver || isUnavailable || !id || !asked) return;
+    const onAnswer = (isAllowed: boolean): void => {
+      if (isAllowed) openAddress = asked;
+      else isRestricted = true;
+    };
+    return untrack(() => followOpenAccess(() => isOpen(id), () => session.user !== null, onAnswer));
+  });
+
+  $effect(() => {
+    if (isUnavailable) receiver?.emit('error', ERRORS.unavailable);
+  });
 </script>
 
+<svelte:window onmessage={(event) => receiver?.receive(event)} />
 <svelte:head><title>{video?.title || site.current.name}</title></svelte:head>
 
 <main class="embed-frame">
@@ -31,9 +64,7 @@
     <p>{message}</p>
   {:else if video && isPlayable(video) && video.playback}
     {#key video.id}
-      {@const player = new PlayerState()}
-      <LazyPlayer {video} playback={video.playback} {start_s} {autoplay} {player} embeddedFrom={page} {onMissing} {onEnded} />
-      {#if attendanceOf(video)}<div data-theme="dark"><AttendanceNote {video} {player} /></div>{/if}
+      <FramePlayer {video} playback={video.playback} {page} {start_s} {autoplay} {options} receiver={allowedReceiver} {onMissing} {onEnded} />
     {/key}
   {:else if video?.state === 'failed'}
     <p>{m.guest_embed_failed()}</p>

@@ -27,6 +27,10 @@ export abstract class GuestLink<Content> {
   #password: string | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
+  get password(): string | null {
+    return this.#password;
+  }
+
   protected abstract request(password: string | null, signal: AbortSignal): Promise<Content>;
 
   protected abstract videosOf(content: Content): Video[];

@@ -1,6 +1,6 @@
 /** The `test` of all browser tests. Each test gets services and browsers that no other test uses. */
 
-import { mkdtemp, readdir } from 'node:fs/promises';
+import { appendFile, mkdtemp, readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { test as base, expect } from '@playwright/test';
 import { CHROMIUM, FLAGS } from './chromium.mjs';
@@ -51,3 +51,10 @@ export const test = base.extend({
     await use(admin);
   },
 });
+
+/** Skips a test, and lists it in the summary of the run. In CI, it fails. */
+export async function cannotTest(what) {
+  expect(process.env.CI, `CI must test ${what}`).toBeFalsy();
+  if (process.env.TEST_REPORTS) await appendFile(path.join(process.env.TEST_REPORTS, 'not-tested.txt'), `NOT TESTED: ${what}\n`);
+  test.skip(true, what);
+}
