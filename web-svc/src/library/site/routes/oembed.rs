@@ -110,14 +110,14 @@ pub(super) async fn oembed(
     let address = |path: &str| page_address(app.public_url.as_deref(), &headers, path);
     let size = published.map_or(SIZE_DEFAULT, |published| (published.width, published.height));
     let (width, height) = fitted(size, query.maxwidth, query.maxheight);
-    let start = start_of(&query.url).map(|time| format!("?t={time}")).unwrap_or_default();
+    let parameters = player_query(&query.url).map(|pairs| format!("?{pairs}")).unwrap_or_default();
     let (poster, thumbnail) = thumbnail.unzip();
     let mut response = Json(Oembed {
         kind: "video",
         version: "1.0",
         provider_name: site::read(&app.store).await?.name,
         provider_url: address("/"),
-        html: player(&address(&format!("{embed}{start}")), &title, width, height),
+        html: player(&address(&format!("{embed}{parameters}")), &title, width, height),
         title,
         width,
         height,
@@ -161,13 +161,27 @@ fn page_path(address: &str) -> Option<&str> {
     path.split(['?', '#']).next()
 }
 
-/// The time at which the address starts the video, in any form that the page reads.
-fn start_of(address: &str) -> Option<String> {
+/// The parameters of the address that the player gets. `autoplay` is not among them, because anybody may paste an
+/// address into a forum.
+fn player_query(address: &str) -> Option<String> {
     let address = url::Url::parse(address).ok()?;
     let fragment = url::form_urlencoded::parse(address.fragment().unwrap_or_default().as_bytes());
-    let (_, time) = address.query_pairs().chain(fragment).find(|(name, _)| name == "t" || name == "start")?;
-    let is_time = (1..=20).contains(&time.len()) && time.bytes().all(|byte| b"0123456789hms:.,".contains(&byte));
-    is_time.then(|| time.into_owned())
+    let value_of = |names: &[&str]| {
+        address.query_pairs().chain(fragment).find(|(name, _)| names.contains(&name.as_ref())).map(|(_, value)| value)
+    };
+    let values = [
+        ("t", value_of(&["t", "start"]).filter(|value| is_time(value))),
+        ("end", value_of(&["end"]).filter(|value| is_time(value))),
+        ("loop", value_of(&["loop"]).filter(|value| value == "1")),
+        ("muted", value_of(&["muted"]).filter(|value| value == "1")),
+    ];
+    let pairs: Vec<_> = values.into_iter().filter_map(|(name, value)| Some(format!("{name}={}", value?))).collect();
+    (!pairs.is_empty()).then(|| pairs.join("&"))
+}
+
+/// Returns true for a time in any form that the page reads.
+fn is_time(text: &str) -> bool {
+    (1..=20).contains(&text.len()) && text.bytes().all(|byte| b"0123456789hms:.,".contains(&byte))
 }
 
 /// The largest size with the same proportions that is within the limits.
@@ -200,12 +214,19 @@ mod tests {
 
     #[test]
     fn player_starts_at_the_time_of_the_address() {
-        let start = |end: &str| start_of(&format!("https://a.example/v/x{end}"));
+        let start = |end: &str| player_query(&format!("https://a.example/v/x{end}"));
         for (end, time) in [("?t=83", "83"), ("?q=a&start=1m23s", "1m23s"), ("#t=1:23", "1:23"), ("?t=1%3A23", "1:23")]
         {
-            assert_eq!(start(end).as_deref(), Some(time), "{end}");
+            assert_eq!(start(end), Some(format!("t={time}")), "{end}");
         }
         assert_eq!([start(""), start("?t="), start("?t=%22%3E")], [None, None, None]);
+    }
+
+    #[test]
+    fn player_gets_only_valid_parameters_of_the_address() {
+        let query = |pairs: &str| player_query(&format!("https://a.example/v/x?{pairs}"));
+        assert_eq!(query("muted=1&loop=1&end=1:30&t=5").as_deref(), Some("t=5&end=1:30&loop=1&muted=1"));
+        assert_eq!(query("muted=0&loop=%22&end=5%26autoplay=1&autoplay=1"), None);
     }
 
     #[test]
