@@ -125,7 +125,7 @@ def existing(operation: str) -> dict[str, str]:
             return {"id": api.get("/api/v1/sessions")["items"][0]["id"]}
         case "showUser" | "editUser" | "deleteUser":
             return {"id": api.post("/api/v1/users", json={"name": f"person {time.monotonic_ns()}"})["id"]}
-        case "showUpload" | "appendUpload" | "deleteUpload" | "describeUpload":
+        case "showUpload" | "showUploadedVideo" | "appendUpload" | "deleteUpload" | "describeUpload":
             headers = {**TUS, "Upload-Defer-Length": "1"}
             return {"id": api.send("POST", "/api/v1/uploads", headers=headers).headers["Location"].rsplit("/", 1)[1]}
         case "changeNode" | "drainNode" | "removeNode" | "nameMachine" | "drainMachine" | "removeMachine":

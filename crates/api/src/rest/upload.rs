@@ -6,7 +6,13 @@ pub mod route {
     pub const UPLOADS: &str = "/api/v1/uploads";
     /// One upload. Its id becomes the video's id.
     pub const UPLOAD: &str = "/api/v1/uploads/{id}";
+    /// The video of an upload.
+    pub const UPLOAD_VIDEO: &str = "/api/v1/uploads/{id}/video";
 }
+
+/// The beginning of the error for a form whose only fault is the missing file. It is the same in all releases, and
+/// `tritonctl` relies on it.
+pub const MISSING_FILE: &str = "The form has no field `file`";
 
 /// The protocol version.
 pub const TUS_VERSION: &str = "1.0.0";

@@ -4,7 +4,10 @@ use tracing::Instrument as _;
 use triton_accounts::Identity;
 use triton_api::{
     VideoId,
-    rest::video::{DESCRIPTION_CHARS_MAX, UploadQuery},
+    rest::{
+        upload::MISSING_FILE,
+        video::{DESCRIPTION_CHARS_MAX, UploadQuery},
+    },
 };
 use triton_records::VideoRecord;
 
@@ -108,7 +111,7 @@ async fn read_form(
             }
         }
     }
-    let missing = || UploadError::Form("The form has no field `file`. With curl: -F file=@clip.mp4".into());
+    let missing = || UploadError::Form(format!("{MISSING_FILE}. With curl: -F file=@clip.mp4"));
     let received = received.ok_or_else(missing)?;
     details.complete(app, caller).await?;
     Ok((received, details))

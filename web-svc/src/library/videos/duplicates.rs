@@ -36,6 +36,17 @@ pub(crate) async fn find(app: &App, caller: &Identity, file: File<'_>) -> Result
     Ok(found)
 }
 
+/// An earlier video with the file of this upload. The upload is stored, so a failure must not make the client send it again.
+pub(crate) async fn of_upload(app: &App, caller: &Identity, upload: &VideoRecord) -> Option<VideoId> {
+    match find(app, caller, File::Stored(upload)).await {
+        Ok(mut ids) => ids.pop(),
+        Err(error) => {
+            tracing::warn!(video.id = %upload.id, ?error, "cannot look for duplicates of an upload");
+            None
+        }
+    }
+}
+
 async fn has_same_parts(app: &App, id: VideoId, file: File<'_>, len_bytes: u64) -> Result<bool, ApiError> {
     let Some(id) = app.store.video(id).await?.map(|video| video.value.file_id()) else { return Ok(false) };
     for (part, index) in (0..len_bytes.div_ceil(PART_BYTES)).zip(0..) {

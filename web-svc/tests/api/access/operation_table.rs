@@ -107,8 +107,9 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "deleteComment"
         | "editDiscussion" => Access::OfVideo,
         // Creators search for people and groups to share a video with.
-        "listUsers" | "listGroups" | "createVideo" | "createUpload" | "showUpload" | "appendUpload"
-        | "deleteUpload" | "createCollection" | "findFile" | "createStream" | "beginBroadcast" => Access::Uploaders,
+        "listUsers" | "listGroups" | "createVideo" | "createUpload" | "showUpload" | "showUploadedVideo"
+        | "appendUpload" | "deleteUpload" | "createCollection" | "findFile" | "createStream"
+        | "beginBroadcast" => Access::Uploaders,
         "deletePosition" | "listUnfinished" | "listHistory" | "listTokens" | "createToken" | "deleteToken"
         | "listSessions" | "deleteSession" | "editVideos" | "showOwnVideos" | "showSaved" | "unpinCollection"
         | "listQuestions" | "listNotices" | "readNotices" | "listStreams" => Access::SignedIn,

@@ -6,6 +6,7 @@ mod creation;
 mod tus_headers;
 mod tus_protocol;
 mod upload_status;
+mod uploaded_video;
 
 use axum::{middleware, routing::MethodRouter};
 use triton_http::routes;
@@ -28,6 +29,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
             )
             .map(with_version_check),
         )
+        .routes(routes!(uploaded_video::show))
 }
 
 /// Checks the protocol version of each request, and adds it to the response. Does not apply to unknown methods.

@@ -37,7 +37,7 @@ use crate::{
         videos::{
             self,
             details::Edit,
-            duplicates::{self, File},
+            duplicates,
             lifecycle::{self, backlog, deletion},
             not_found, watch_positions,
         },
@@ -73,11 +73,7 @@ pub(super) async fn create(
     let record = receive_form(&app, &caller, query.map(|Query(query)| (query, None)), request).await?;
     let location = route::VIDEO.replace("{id}", &record.id.to_string());
     let mut video = view(&app, &caller, &record).await?;
-    // The video is stored, so a failure of this notice must not make the client send it again.
-    match duplicates::find(&app, &caller, File::Stored(&record)).await {
-        Ok(mut ids) => video.duplicate_of = ids.pop(),
-        Err(error) => tracing::warn!(video.id = %record.id, ?error, "cannot look for duplicates of an upload"),
-    }
+    video.duplicate_of = duplicates::of_upload(&app, &caller, &record).await;
     Ok((StatusCode::ACCEPTED, [(header::LOCATION, location)], Json(video)).into_response())
 }
 
