@@ -57,6 +57,10 @@ impl From<ClientError> for Failure {
             ClientError::Unreachable { .. } | ClientError::Timeout { .. } => Self::Unreachable(format!(
                 "{error}. Is web-svc running? Set its address with --server (TRITON_SERVER)."
             )),
+            ClientError::Unexpected { .. } if is_proxy_limit(&error) => Self::Unreachable(
+                "a proxy in front of the server refuses requests of this size (413). Raise its limit, which nginx calls \
+                 client_max_body_size, or give --server an address without the proxy.".to_owned(),
+            ),
             ClientError::Unexpected { .. } => Self::Unreachable(format!("{error}. Check --server (TRITON_SERVER).")),
         }
     }
@@ -69,6 +73,11 @@ impl From<io::Error> for Failure {
             _ => Self::Failed(format!("Cannot write the output: {error}.")),
         }
     }
+}
+
+/// Returns true if a request was too large for a proxy. The server itself would send a problem document.
+pub(crate) fn is_proxy_limit(error: &ClientError) -> bool {
+    matches!(error, ClientError::Unexpected { status, .. } if status.as_u16() == 413)
 }
 
 fn is_not_found(problem: &Problem) -> bool {

@@ -17,6 +17,7 @@ mod quantities;
 mod retry_budget;
 mod saved_tokens;
 mod table;
+mod upload;
 
 use std::process::ExitCode;
 

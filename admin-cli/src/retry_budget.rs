@@ -22,16 +22,20 @@ impl RetryBudget {
 
     /// Records a failed request. Returns an error if the server has failed for too long, or if it refused the request.
     pub(crate) fn spend(&mut self, error: ClientError) -> Result<(), Failure> {
-        let is_temporary = match &error {
-            ClientError::Problem(problem) => problem.status >= 500 || problem.status == 429,
-            ClientError::Unreachable { .. } | ClientError::Timeout { .. } => true,
-            ClientError::Unexpected { status, .. } => status.is_server_error() || status.is_success(),
-        };
-        if is_temporary && self.may_wait() { Ok(()) } else { Err(error.into()) }
+        if is_temporary(&error) && self.may_wait() { Ok(()) } else { Err(error.into()) }
     }
 
     /// Records that the server cannot do the work now. Returns false if this has lasted too long.
     pub(crate) fn may_wait(&mut self) -> bool {
         self.failing_since.get_or_insert_with(Instant::now).elapsed() < OUTAGE_MAX
+    }
+}
+
+/// Returns true if the same request may succeed later.
+pub(crate) fn is_temporary(error: &ClientError) -> bool {
+    match error {
+        ClientError::Problem(problem) => problem.status >= 500 || problem.status == 429,
+        ClientError::Unreachable { .. } | ClientError::Timeout { .. } => true,
+        ClientError::Unexpected { status, .. } => status.is_server_error() || status.is_success(),
     }
 }

@@ -3,22 +3,20 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use indicatif::ProgressBar;
 use jiff::Timestamp;
-use reqwest::{Body, multipart::Part};
-use tokio::fs::File;
-use tokio_util::io::ReaderStream;
 use triton_api::{
     CollectionId, ProblemType,
-    client::{ClientError, UploadDetails},
+    client::{ClientError, UploadDetails, UploadTarget},
     rest::video::{Video, VideoState, Visibility},
 };
 
 use super::video_command::{self, VisibilityName};
-use crate::{connection::Session, failure::Failure, processing, progress_bar, quantities};
-
-/// Number of bytes that are read and sent at a time.
-const CHUNK_BYTES: usize = 256 * 1024;
+use crate::{
+    connection::Session,
+    failure::Failure,
+    processing, quantities,
+    upload::{SendError, Sender, other_options},
+};
 
 #[derive(Debug, Args)]
 pub(crate) struct UploadCommand {
@@ -71,9 +69,10 @@ pub(crate) async fn run(session: &Session, command: UploadCommand) -> Result<(),
         available_from: command.available_from,
         available_until: command.available_until,
     };
+    let mut sender = Sender::new(session);
     let mut failed = Vec::new();
     for path in &files {
-        match upload(session, path, &details, !no_wait).await {
+        match upload(session, &mut sender, path, &details, !no_wait).await {
             Ok(None) => {}
             Ok(Some(reason)) => failed.push(format!("{}: {reason}", path.display())),
             Err(error) => {
@@ -85,21 +84,26 @@ pub(crate) async fn run(session: &Session, command: UploadCommand) -> Result<(),
             }
         }
     }
+    sender.finish();
     if failed.is_empty() { Ok(()) } else { Err(Failure::Failed(failed.join("\n"))) }
 }
 
 /// Uploads a file. Returns the reason if it is not a video or cannot be processed.
 async fn upload(
     session: &Session,
+    sender: &mut Sender<'_>,
     path: &Path,
     details: &UploadDetails,
     wait: bool,
 ) -> Result<Option<String>, Failure> {
-    let mut video = match send(session, path, details).await? {
-        Err(ClientError::Problem(problem)) if problem.problem_type() == Some(ProblemType::NotAVideo) => {
+    let mut video = match sender.send_path(path, UploadTarget::NewVideo(details)).await {
+        Err(SendError::Request(ClientError::Problem(problem)))
+            if problem.problem_type() == Some(ProblemType::NotAVideo) =>
+        {
             return Ok(Some(problem.detail));
         }
-        sent => sent?,
+        Err(SendError::OtherOptions(id)) => return Ok(Some(other_options(id))),
+        sent => sent.map_err(|error| error.into_failure(path))?,
     };
     if let Some(other) = video.duplicate_of {
         let (file, id) = (path.display(), video.id);
@@ -120,26 +124,4 @@ async fn upload(
     session.output.show(&video, |video| video_command::render(session, video))?;
     let has_failed = video.state == VideoState::Failed;
     Ok(has_failed.then(|| video.reason.unwrap_or_else(|| "the server gave no reason".to_owned())))
-}
-
-/// Sends a file. The inner result is that of the request.
-async fn send(session: &Session, path: &Path, details: &UploadDetails) -> Result<Result<Video, ClientError>, Failure> {
-    let (part, bar) = file_part(path).await?;
-    let sent = session.client.upload_with(details, part).await;
-    bar.finish_and_clear();
-    Ok(sent)
-}
-
-/// A file as a part of a form, and the bar that shows how much of it has been sent.
-pub(crate) async fn file_part(path: &Path) -> Result<(Part, ProgressBar), Failure> {
-    let unreadable = |error: std::io::Error| Failure::Failed(format!("Cannot read {}: {error}.", path.display()));
-    let file = File::open(path).await.map_err(unreadable)?;
-    let metadata = file.metadata().await.map_err(unreadable)?;
-    if !metadata.is_file() {
-        return Err(Failure::Failed(format!("{} is not a file.", path.display())));
-    }
-    let name = path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned();
-    let bar = progress_bar::transfer(metadata.len(), &name);
-    let content = Body::wrap_stream(ReaderStream::with_capacity(bar.wrap_async_read(file), CHUNK_BYTES));
-    Ok((Part::stream_with_length(content, metadata.len()).file_name(name), bar))
 }

@@ -3,14 +3,14 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use triton_api::{VideoId, rest::editing::VideoFiles};
+use triton_api::{VideoId, client::UploadTarget, rest::editing::VideoFiles};
 
 use crate::{
-    commands::upload_command::file_part,
     connection::Session,
     failure::Failure,
     quantities::{self, bytes},
     table,
+    upload::Sender,
 };
 
 #[derive(Debug, Args)]
@@ -50,10 +50,13 @@ pub(crate) async fn replace(session: &Session, command: ReplaceCommand) -> Resul
     let Some(path) = file else {
         return super::finish(session, session.client.cancel_replacement(id).await?, false).await;
     };
-    let (part, bar) = file_part(&path).await?;
-    let sent = session.client.replace_file(id, part, watch_again).await;
-    bar.finish_and_clear();
-    super::finish(session, sent?, !no_wait).await
+    let mut sender = Sender::new(session);
+    let sent = sender.send_path(&path, UploadTarget::Replacement { video: id, watch_again }).await;
+    let shown = super::finish(session, sent.map_err(|error| error.into_failure(&path))?, !no_wait).await;
+    if !matches!(shown, Err(Failure::Unreachable(_))) {
+        sender.finish();
+    }
+    shown
 }
 
 pub(crate) async fn files(session: &Session, command: FilesCommand) -> Result<(), Failure> {

@@ -5,18 +5,16 @@
 
 use std::{
     collections::HashMap,
-    env,
     fmt::Display,
     fs::{self, File},
     io::{self, Read as _, Write as _},
     os::unix::fs::OpenOptionsExt as _,
-    path::PathBuf,
     str::FromStr,
 };
 
 use triton_api::{BlobHash, CollectionId, Language, VideoId, rest::account::User};
 
-use crate::{connection::Session, failure::Failure};
+use crate::{connection::Session, failure::Failure, upload::state_folder};
 
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Step<'a> {
@@ -60,9 +58,7 @@ impl History {
     }
 
     fn load(name: &str, is_read_only: bool) -> io::Result<Self> {
-        let state = env::var_os("XDG_STATE_HOME").filter(|path| !path.is_empty()).map(PathBuf::from);
-        let state = state.or_else(|| Some(env::home_dir()?.join(".local/state"))).ok_or(io::ErrorKind::NotFound)?;
-        let folder = state.join("tritonctl/imports");
+        let folder = state_folder()?.join("imports");
         if !is_read_only {
             fs::create_dir_all(&folder)?;
         }

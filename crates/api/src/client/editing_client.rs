@@ -1,7 +1,6 @@
 //! Cuts videos and replaces their files.
 
 use http::Method;
-use reqwest::multipart::{Form, Part};
 
 use super::{ClientError, WebClient};
 use crate::{
@@ -26,15 +25,6 @@ impl WebClient {
     /// Chooses between mended sound and that of the recording. The former sound plays until the other is ready.
     pub async fn choose_sound(&self, id: VideoId, choice: SoundChoice) -> Result<Video, ClientError> {
         self.call(Method::PUT, &path(route::SOUND, id), Some(&choice)).await
-    }
-
-    /// Uploads a file that replaces the current one as soon as it is processed.
-    pub async fn replace_file(&self, id: VideoId, file: Part, watch_again: bool) -> Result<Video, ClientError> {
-        let url = format!("{}{}", self.origin, path(route::FILE, id));
-        let form = if watch_again { Form::new().text("watch_again", "true") } else { Form::new() };
-        // There is no total time limit, because a large file can take hours.
-        let request = self.caller.request(Method::PUT, &url).multipart(form.part("file", file));
-        self.caller.json(&url, request).await
     }
 
     /// Discards a file that has not replaced the current one yet.

@@ -40,7 +40,7 @@ use tokio::time::Instant;
 pub use event_stream::VideoEvents;
 pub use library_client::Download;
 pub use storage_client::{BlobRead, NodeClient};
-pub use upload_client::UploadDetails;
+pub use upload_client::{UploadDetails, UploadTarget};
 pub use web_client::{Tagged, WebClient};
 
 use self::{node_secrets::NodeSecrets, node_tls::NodeTls, receivers::Receivers};
