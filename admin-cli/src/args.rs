@@ -18,7 +18,9 @@ use crate::commands::{
 };
 use crate::import::ImportArguments;
 
-const EXIT_CODES: &str = "\
+const AFTER_HELP: &str = "\
+In place of an id, you can give a link, such as the address of a video's page.
+
 Exit codes:
   0  done
   1  the operation failed, or found a problem; standard error says why
@@ -28,7 +30,7 @@ Exit codes:
 
 /// Operate a TritonTube installation: storage nodes, rebalancing, videos, jobs
 #[derive(Debug, Parser)]
-#[command(name = "tritonctl", version, after_help = EXIT_CODES, after_long_help = EXIT_CODES)]
+#[command(name = "tritonctl", version, after_help = AFTER_HELP, after_long_help = AFTER_HELP)]
 pub(crate) struct Arguments {
     #[command(flatten)]
     pub(crate) connection: Connection,

@@ -8,6 +8,7 @@ mod connection;
 mod failure;
 mod follow_migration;
 mod import;
+mod links;
 mod node_ref;
 mod output;
 mod password_input;
@@ -27,6 +28,7 @@ use crate::{
     args::{Arguments, Command},
     connection::Session,
     failure::Failure,
+    links::Links,
 };
 
 /// The definition of the command line, for completions and manual pages.
@@ -36,15 +38,19 @@ pub fn command() -> clap::Command {
 
 /// Runs the command that the arguments of this process name.
 pub fn run(version: &'static str) -> ExitCode {
-    let matches = command().version(version).get_matches();
-    let arguments = Arguments::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
-    match start(arguments) {
+    match start(version) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => failure.report(),
     }
 }
 
-fn start(arguments: Arguments) -> Result<(), Failure> {
+fn start(version: &'static str) -> Result<(), Failure> {
+    let links = Links::default();
+    let parse = || {
+        let matches = links.accept_in(command()).version(version).get_matches();
+        Arguments::from_arg_matches(&matches).unwrap_or_else(|error| error.exit())
+    };
+    let mut arguments = parse();
     if let Command::Completions { shell } = arguments.command {
         return completions::write(shell);
     }
@@ -53,5 +59,8 @@ fn start(arguments: Arguments) -> Result<(), Failure> {
         .enable_all()
         .build()
         .map_err(|error| Failure::Failed(format!("Cannot start: {error}.")))?;
+    if runtime.block_on(links.resolve(&session.client))? {
+        arguments = parse();
+    }
     runtime.block_on(commands::run(&session, arguments.command))
 }

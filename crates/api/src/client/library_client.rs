@@ -13,7 +13,8 @@ use crate::{
     CollectionId, LinkId, Page, VideoId,
     rest::{
         collection::{
-            Collection, CollectionPatch, CollectionQuery, EntryQuery, NewCollection, NewPlaces, Placed, route,
+            Collection, CollectionPatch, CollectionQuery, EntryQuery, NewCollection, NewPlaces, Placed,
+            SharedCollection, route,
         },
         hand_in::{self, HandInLink, HandInLinkPatch, MissingHandIns, MissingQuery, NewHandInLink},
         library::{self, ChangedVideos, FileIdentity, SelectionPatch},
@@ -94,6 +95,11 @@ impl WebClient {
     /// The guest links of a collection.
     pub async fn collection_links(&self, id: CollectionId) -> Result<Page<ShareLink>, ClientError> {
         self.get(&path(route::LINKS, id)).await
+    }
+
+    /// Opens a guest link of a collection that has no password.
+    pub async fn open_collection_link(&self, token: &str) -> Result<SharedCollection, ClientError> {
+        self.post(&route::OPEN_LINK.replace("{token}", token)).await
     }
 
     /// Creates a guest link.

@@ -169,6 +169,11 @@ impl WebClient {
         self.post(&video_path(video::route::RESTORE, id)).await
     }
 
+    /// Opens a share link that has no password.
+    pub async fn open_link(&self, token: &str) -> Result<share::SharedVideo, ClientError> {
+        self.post(&share::route::OPEN_LINK.replace("{token}", token)).await
+    }
+
     /// Creates a share link.
     pub async fn share(&self, id: VideoId, new: &NewShareLink) -> Result<ShareLink, ClientError> {
         self.call(Method::POST, &video_path(share::route::LINKS, id), Some(new)).await

@@ -3,6 +3,7 @@
 mod archives;
 mod editing_commands;
 mod library_commands;
+mod links_as_ids;
 mod other_formats;
 mod repetition;
 mod shell;
