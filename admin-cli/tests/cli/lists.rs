@@ -43,6 +43,7 @@ pub(crate) fn video(title: &str, state: VideoState) -> Video {
         allow_download: true,
         slide_count: None,
         slides_hidden: false,
+        old_id: None,
         notices: Vec::new(),
         deleted_at: None,
         owner: None,

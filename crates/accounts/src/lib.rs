@@ -31,6 +31,7 @@ pub mod year_end;
 pub use accounts::{Accounts, AccountsConfig};
 pub use audit::{AuditDetail, NotedChange, Unaudited};
 pub use expired_records::ExpiredRecords;
+pub use groups::group_cells::KnownGroups;
 pub use identity::{Identity, Person, open_mode::is_proxied};
 pub use passwords::login_limits::Guesser;
 pub use permission::{

@@ -20,7 +20,7 @@ pub enum RecordKind {
     Upload,
     /// Blobs to delete.
     Trash,
-    /// Finds the video, the collection or the stream of a link.
+    /// Finds the video, the collection or the stream of a link, or of a row in an imported table.
     Link,
     /// A collection, with its audience and its links.
     Collection,

@@ -66,6 +66,7 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         transcription: record.transcription.as_ref().map(|one| one.view(published.map_or(0, |p| p.duration_ms))),
         slide_count: record.shown_slides().map(|deck| deck.count),
         slides_hidden: record.slides_hidden,
+        old_id: None,
         chapters: record.shown_chapters(),
         cuts: record.cuts_view(false),
         files: None,

@@ -46,6 +46,7 @@ pub use trash_record::{EarlyTrash, TrashRecord};
 pub use upload_record::{UploadKind, UploadRecord, UploadState};
 pub use video::{
     caption_record::{AvailableCaption, CaptionRecord},
+    import_record::{ImportRecord, ImportStep},
     tags::{TagError, checked_tags, folded_tag},
     title::{Title, TitleError, title_of_file},
     transcription_record::{Occasion, TranscriptionRecord},

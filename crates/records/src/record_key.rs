@@ -3,8 +3,8 @@
 use std::fmt;
 
 use triton_api::{
-    CollectionId, Generation, InvitationId, LinkId, PlatformId, RecordKind, StreamId, TokenId, UserId, VideoId,
-    WebhookId, rest::certificate::AUTHORITY_RECORDS,
+    BlobHash, CollectionId, Generation, InvitationId, LinkId, PlatformId, RecordKind, StreamId, TokenId, UserId,
+    VideoId, WebhookId, rest::certificate::AUTHORITY_RECORDS,
 };
 
 use crate::GuardedKey;
@@ -303,6 +303,23 @@ impl RecordKey {
         Self(format!("link/collection/{hash}"))
     }
 
+    /// Finds the video that had this id on another platform. It outlives the video, so that no import brings that back.
+    pub fn old_id(old_id: &str) -> Self {
+        Self(format!("link/old-id/{}", digest(&[old_id])))
+    }
+
+    /// The same for the file of a row. Administrators share their imports, and have no `importer`.
+    pub fn imported_file(importer: Option<UserId>, fingerprint: BlobHash) -> Self {
+        let importer = importer.map(|id| id.to_string()).unwrap_or_default();
+        Self(format!("link/imported-file/{}", digest(&[&importer, &fingerprint.to_string()])))
+    }
+
+    /// Finds the collection that a table means by this title, also after it was renamed.
+    pub fn imported_collection(owner: Option<UserId>, folded_title: &str) -> Self {
+        let owner = owner.map(|id| id.to_string()).unwrap_or_default();
+        Self(format!("link/imported-collection/{}", digest(&[&owner, folded_title])))
+    }
+
     /// The instructions of an assignment.
     pub fn instructions(id: LinkId) -> Self {
         Self(format!("instructions/{id}"))
@@ -518,7 +535,7 @@ impl RecordKey {
 }
 
 /// Stands for texts that may contain any characters.
-fn digest(texts: &[&str]) -> String {
+pub(crate) fn digest(texts: &[&str]) -> String {
     blake3::hash(serde_json::json!(texts).to_string().as_bytes()).to_hex().chars().take(32).collect()
 }
 

@@ -23,6 +23,8 @@ pub struct Row {
     pub cells: Vec<String>,
     /// True if a quotation mark has no partner, so that a cell has swallowed the next rows.
     pub has_open_quote: bool,
+    /// True if it has several lines, each with as many separators as a row. Two stray quotation marks may have joined them.
+    pub may_be_joined: bool,
 }
 
 /// Decodes a file. Returns `None` for the own formats of spreadsheets, and for other binary files.
@@ -50,7 +52,9 @@ pub fn rows(text: &str, separator: u8) -> impl Iterator<Item = Row> {
         // The reader skips empty lines, but a spreadsheet counts them.
         number += 1 + source.len() - source.trim_start_matches('\n').len();
         let has_open_quote = record.as_slice().contains('\n') && source.matches('"').count() % 2 == 1;
-        Some(Row { number, cells: record.iter().map(unquoted).collect(), has_open_quote })
+        let is_row = |line: &str| line.split(char::from(separator)).count() == record.len();
+        let may_be_joined = record.as_slice().contains('\n') && source.trim_matches('\n').lines().all(is_row);
+        Some(Row { number, cells: record.iter().map(unquoted).collect(), has_open_quote, may_be_joined })
     });
     all.filter(|row| row.cells.iter().any(|cell| !cell.is_empty()))
 }

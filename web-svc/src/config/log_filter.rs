@@ -8,7 +8,7 @@ const CRATE: &str = "web_svc::";
 
 /// Each layer with its features.
 const LAYERS: [(&str, &[&str]); 5] = [
-    ("library", &["access", "collections", "links", "playback", "search", "site", "streams", "videos"]),
+    ("library", &["access", "collections", "links", "playback", "search", "site", "streams", "table_import", "videos"]),
     ("ingest", &["jobs", "live", "speech", "uploads"]),
     ("teaching", &["comments", "lti", "people", "statistics"]),
     ("messages", &["mail", "notices", "outbox", "webhooks"]),

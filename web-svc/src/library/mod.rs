@@ -7,4 +7,5 @@ pub mod playback;
 pub(crate) mod search;
 pub(crate) mod site;
 pub(crate) mod streams;
+pub(crate) mod table_import;
 pub mod videos;

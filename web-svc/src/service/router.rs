@@ -15,7 +15,9 @@ use crate::{
     app::App,
     base::http::{admission, cross_origin},
     ingest::{jobs, live, uploads},
-    library::{access::with_grants_in_paths, collections, links, playback, search, site, streams, videos},
+    library::{
+        access::with_grants_in_paths, collections, links, playback, search, site, streams, table_import, videos,
+    },
     messages::{mail, notices, webhooks},
     operation::{experience, https::routes::HttpsSite, machines, transfer},
     teaching::{comments, lti, people, statistics},
@@ -121,6 +123,7 @@ fn open_routes() -> OpenApiRouter<App> {
         .merge(links::routes::routes())
         .merge(streams::routes::routes())
         .merge(search::routes::routes())
+        .merge(table_import::routes::routes())
         .merge(site::routes::routes())
         .merge(uploads::routes::routes())
         .merge(live::routes::routes())

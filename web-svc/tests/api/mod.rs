@@ -5,6 +5,7 @@ pub(crate) mod accounts;
 pub(crate) mod collections;
 mod comments;
 mod https;
+mod imported_rows;
 mod languages;
 mod large_audiences;
 mod live;

@@ -21,6 +21,7 @@ use crate::{
         loan::{self, CopiedCollection, LoanPatch, NewCopy},
         mail::Reminded,
         share::{NewShareLink, ShareLink},
+        table_import::{self, ImportedRow, TableImport},
         video::{self, Video},
         viewing::{self, WatchedVideo},
     },
@@ -30,6 +31,11 @@ impl WebClient {
     /// One page of the list of collections.
     pub async fn collections(&self, query: &CollectionQuery) -> Result<Page<Collection>, ClientError> {
         self.get(&format!("{}?{}", route::COLLECTIONS, query_string(query))).await
+    }
+
+    /// Looks up or applies rows of a table of videos.
+    pub async fn import_rows(&self, import: &TableImport) -> Result<Page<ImportedRow>, ClientError> {
+        self.call(Method::POST, table_import::route::IMPORTED_VIDEOS, Some(import)).await
     }
 
     /// One collection.

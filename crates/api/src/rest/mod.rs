@@ -34,6 +34,7 @@ pub mod slides;
 pub mod statistics;
 pub mod storage;
 pub mod stream;
+pub mod table_import;
 pub mod transcription;
 pub mod upload;
 pub mod video;

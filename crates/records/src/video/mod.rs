@@ -2,6 +2,7 @@
 
 pub(crate) mod caption_record;
 pub(crate) mod chapters;
+pub(crate) mod import_record;
 pub(crate) mod poster;
 pub(crate) mod tags;
 pub(crate) mod title;

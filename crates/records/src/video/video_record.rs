@@ -12,7 +12,9 @@ use triton_api::{
     },
 };
 
-use crate::{Availability, CaptionRecord, Event, LoanRecord, Media, audience::FormerAudience, title_of_file};
+use crate::{
+    Availability, CaptionRecord, Event, ImportRecord, LoanRecord, Media, audience::FormerAudience, title_of_file,
+};
 
 /// The length in bytes of each part of an original except the last one.
 pub const PART_BYTES: u64 = HASHED_PART_BYTES;
@@ -79,6 +81,9 @@ pub struct VideoRecord {
     /// True while it is uploaded as a part of an import.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_bulk: bool,
+    /// Set if it belongs to a row of an imported table.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub import: Option<Box<ImportRecord>>,
     /// The process that is receiving the upload.
     #[serde(default, rename = "uploader")]
     pub receiving_process: Option<String>,
@@ -310,6 +315,7 @@ impl VideoRecord {
             former_audience: None,
             expected_files: None,
             is_bulk: false,
+            import: None,
             receiving_process: None,
             rest: UnknownFields::new(),
         }

@@ -26,7 +26,11 @@ pub(crate) fn of_video(before: Option<&VideoRecord>, after: &VideoRecord, by: Op
     let (now, reached) = (clock::now(), before.map(reach).unwrap_or_default());
     let about = |kind, to: Option<Recipient<'_>>| NoticeEntry { videos: vec![after.id], ..NoticeEntry::new(kind, to) };
     let mut notices: Vec<NoticeEntry> = Vec::new();
-    for (recipient, start) in reach(after) {
+    // A library that moves in is no news to its audience.
+    let is_moving_in =
+        after.import.is_some() && after.is_left_to_import() && before.is_some_and(|before| before.published.is_none());
+    let audiences = if is_moving_in { Vec::new() } else { reach(after) };
+    for (recipient, start) in audiences {
         if reached.iter().any(|(known, former)| *known == recipient && (*former <= now || *former == start)) {
             continue;
         }

@@ -51,6 +51,7 @@ pub(crate) async fn view_through(
     if video.can_manage {
         let has_attendance = home.into_iter().chain(&collections.borrowers).any(|one| one.attendance_since.is_some());
         video.cuts = record.cuts_view(true);
+        video.old_id = record.import.as_ref().and_then(|import| import.old_id.clone());
         video.files = Some(VideoFiles { has_attendance, ..api_view::files(record) });
         video.notices = notices(record, collections);
         if let Some(broadcast) = &record.broadcast {

@@ -108,7 +108,7 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "editDiscussion" => Access::OfVideo,
         // Creators search for people and groups to share a video with.
         "listUsers" | "listGroups" | "createVideo" | "createUpload" | "showUpload" | "showUploadedVideo"
-        | "appendUpload" | "deleteUpload" | "createCollection" | "findFile" | "createStream"
+        | "appendUpload" | "deleteUpload" | "createCollection" | "findFile" | "importRows" | "createStream"
         | "beginBroadcast" => Access::Uploaders,
         "deletePosition" | "listUnfinished" | "listHistory" | "listTokens" | "createToken" | "deleteToken"
         | "listSessions" | "deleteSession" | "editVideos" | "showOwnVideos" | "showSaved" | "unpinCollection"

@@ -251,6 +251,9 @@ pub struct Video {
     /// True if the slides are hidden from everybody.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub slides_hidden: bool,
+    /// The id that it had on the platform from which it was imported. Absent if the caller may not manage it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub old_id: Option<String>,
     /// The chapters, from the time stamps in the description, or else from the file. Empty if there are none.
     #[serde(default)]
     #[schema(required)]

@@ -140,6 +140,17 @@ impl Store {
         Ok(title_order::page(all.collect(), listing.language.as_ref(), listing.after.as_ref(), listing.limit))
     }
 
+    /// All collections, by the form of their titles that [`folded_tag`] gives.
+    pub async fn collections_by_title(&self) -> Result<HashMap<String, Vec<CollectionId>>, StoreError> {
+        let query = QueryBuilder::new("SELECT json_group_array(json_array(title, id)) FROM collections");
+        let all: Vec<(String, CollectionId)> = self.json_rows(query, "listing the titles of collections").await?;
+        let mut by_title: HashMap<String, Vec<CollectionId>> = HashMap::new();
+        for (title, id) in all {
+            by_title.entry(folded_tag(&title)).or_default().push(id);
+        }
+        Ok(by_title)
+    }
+
     /// All videos that somebody finds in a collection, in its order.
     pub async fn collection_videos(
         &self,

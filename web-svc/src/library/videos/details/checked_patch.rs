@@ -18,7 +18,7 @@ use crate::{
 };
 
 /// A patch whose names have been looked up.
-pub(super) struct CheckedPatch {
+pub(crate) struct CheckedPatch {
     patch: VideoPatch,
     /// The version whose times the chapters have.
     pub(super) generation: Option<Generation>,
@@ -36,7 +36,7 @@ pub(crate) fn checked_time(field: &str, time: Timestamp) -> Result<Timestamp, Re
 }
 
 impl CheckedPatch {
-    pub(super) async fn of(
+    pub(crate) async fn of(
         app: &App,
         caller: &Identity,
         mut patch: VideoPatch,
@@ -74,7 +74,7 @@ impl CheckedPatch {
     }
 
     /// The changed video, and the changes that administrators can look up.
-    pub(super) async fn apply(
+    pub(crate) async fn apply(
         &self,
         app: &App,
         caller: &Identity,

@@ -16,7 +16,6 @@ use triton_metadata::{
 };
 use triton_records::{People, RecordKey, VideoRecord};
 
-use self::checked_patch::CheckedPatch;
 use crate::{
     app::App,
     base::events::causes,
@@ -26,7 +25,7 @@ use crate::{
     },
 };
 
-pub(crate) use self::checked_patch::checked_time;
+pub(crate) use self::checked_patch::{CheckedPatch, checked_time};
 
 /// The maximum number of videos in one commit.
 const BATCH_VIDEOS_MAX: usize = 100;
