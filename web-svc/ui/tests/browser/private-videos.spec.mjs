@@ -209,3 +209,19 @@ test('an upload waits for space, and stays in its tab while its person signs out
     await expect(upload).toHaveAttribute('data-stage', 'received');
   });
 });
+
+test('the old address of a restricted video leads to it after signing in', async ({ library: { video, owner } }) => {
+  const { page } = owner;
+  await owner.send('PATCH', `/videos/${video}`, { visibility: 'private' });
+  await owner.send('POST', '/imported-videos', { rows: [{ old_id: '1041', video_id: video }] });
+  await endSession(owner);
+
+  await owner.visit('/old/1041?t=1');
+  const signIn = signInLink(page.getByRole('main'));
+  await expect(signIn).toBeVisible();
+  await owner.picture('old-address');
+  await signIn.click();
+  await fillSignIn(page, ADMIN);
+  await expect(heading(page, 'Mitosis')).toBeVisible();
+  expect(page.url()).toContain(`/v/${video}?t=1`);
+});

@@ -20,6 +20,7 @@ export const PAGES: { [Name in Route['page']]: Loader<Name> } = {
   trash: () => import('../home/Trash.svelte'),
   search: () => import('../../library/search/Search.svelte'),
   watch: () => import('../watch/Watch.svelte'),
+  'old-address': () => import('../watch/OldAddress.svelte'),
   edit: () => import('../edit/Edit.svelte'),
   cut: () => import('../cut/Cut.svelte'),
   statistics: () => import('../../library/statistics/Statistics.svelte'),

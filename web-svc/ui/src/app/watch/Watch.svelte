@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { ChevronDown, Lock, VideoOff } from 'lucide';
+  import { ChevronDown, VideoOff } from 'lucide';
   import { onMount, untrack, type Snippet } from 'svelte';
   import { isPlayable, isWaitingHandIn } from '../../api/video';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
@@ -8,7 +8,6 @@
   import { launch } from '../../lib/routing/launch';
   import { loadOrExplain } from '../../lib/load-code';
   import { navigation } from '../../lib/routing/navigation.svelte';
-  import { loginPath } from '../../lib/routing/route';
   import { gently } from '../../lib/routing/scroll';
   import { session } from '../../api/session.svelte';
   import { readChoice, saveChoice } from '../../lib/storage';
@@ -21,6 +20,7 @@
   import type { Tab } from './panel/SidePanel.svelte';
   import { takePrepared } from './prepare';
   import { keepPosition, storePosition } from '../../video/details/resume';
+  import NoVideo from './NoVideo.svelte';
   import ResumeNote from './ResumeNote.svelte';
   import VideoDetails from './VideoDetails.svelte';
   import { WatchedVideo } from '../../video/details/watched-video.svelte';
@@ -160,13 +160,7 @@
       </EmptyState>
     </div>
   {:else}
-    <!-- The server does not tell strangers whether a video exists. -->
-    <EmptyState title={session.signedOut ? m.watch_gone_signed_out() : m.watch_gone()} icon={session.signedOut ? Lock : VideoOff}>
-      <p>{session.signedOut ? m.watch_gone_sign_in() : m.watch_gone_hint()}</p>
-      {#if session.signedOut}<a class="button primary" href={loginPath(navigation.path)}>{m.shell_sign_in()}</a>{/if}
-      <a class="button" class:primary={!session.signedOut} href="/">{m.shell_go_home()}</a>
-      {#if session.mayUpload}<a href="/trash">{m.watch_gone_trash()}</a>{/if}
-    </EmptyState>
+    <NoVideo />
   {/if}
 {/snippet}
 

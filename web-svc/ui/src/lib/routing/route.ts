@@ -19,6 +19,7 @@ export type Route =
   | { page: 'guest-stream'; token: string }
   | { page: 'hand-in'; token: string }
   | { page: 'watch'; id: string; start_s?: number; q?: string; collection?: string; comment?: string }
+  | { page: 'old-address' }
   | { page: 'questions' }
   | { page: 'edit'; id: string }
   | { page: 'cut'; id: string }
@@ -125,6 +126,7 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
   const q = query.get('q')?.trim() ?? '';
   const help = /^\/help(?:\/(.+))?$/.exec(path);
   if (help) return { page: 'help', name: help[1], anchor: hash.slice(1) || undefined };
+  if (path.startsWith('/old/')) return { page: 'old-address' };
   switch (path) {
     case '/':
     case '':
