@@ -4,7 +4,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 # The order matters, because later blocks use variables and videos of earlier ones.
-readonly DOCUMENTS=(docs/use/scripts.md docs/run/{cluster,moving,backup,machines}.md
+readonly DOCUMENTS=(docs/use/scripts.md docs/run/{moving-by-table,cluster,moving,backup,machines}.md
   docs/reference/{files,api}.md)
 
 blocks() {

@@ -79,7 +79,7 @@ pub(crate) enum Command {
     Stream(StreamCommand),
     /// Find the videos and moments that answer a question
     Search(SearchCommand),
-    /// Import videos from folders, Google Takeout, yt-dlp, PeerTube, Zoom and Teams
+    /// Import videos from folders, a table, Google Takeout, yt-dlp, PeerTube, Zoom and Teams
     Import(ImportArguments),
     /// The slides in videos: list, read, hide, show
     #[command(subcommand)]

@@ -1,7 +1,9 @@
-//! `tritonctl import`: folders, and the exports of other platforms.
+//! `tritonctl import`: folders, tables, and the exports of other platforms.
 //!
 //! `files` lists what the paths contain, `formats` turns that into a plan, and `transfer` carries the plan out.
+//! `by_table` reads a table, which names its own files.
 
+mod by_table;
 mod files;
 mod formats;
 mod plan;
@@ -10,48 +12,114 @@ mod report;
 mod tests;
 mod transfer;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 use triton_api::{Language, rest::video::Visibility};
 
-use self::{formats::Defaults, plan::Remarks, report::Report};
+use self::{
+    by_table::{address_list::AddressList, template},
+    formats::Defaults,
+    report::Report,
+};
 use crate::{commands::video_command::VisibilityName, connection::Session, failure::Failure, quantities};
 
 #[derive(Debug, Args)]
 pub(crate) struct ImportArguments {
-    /// Folders, videos and ZIP files. Name all parts of a Google Takeout at once
+    /// Folders, videos and ZIP files, or one CSV table of videos. Name all parts of a Google Takeout at once
     #[arg(required = true, value_name = "PATH")]
     paths: Vec<PathBuf>,
     /// Only show what would be imported
     #[arg(long)]
     dry_run: bool,
-    /// The audience of plain files and their folders. Exports keep their own privacy
+    /// The audience of plain files and their folders, and of rows without one. Exports keep their own privacy
     #[arg(long, value_enum, default_value = "private")]
     visibility: VisibilityName,
     /// The language of captions whose name has none, such as en or pt-BR [default: unknown]
     #[arg(long, value_parser = quantities::id::<Language>)]
     language: Option<Language>,
+    /// In a dry run, write the videos into this new CSV table. Fill in owners and groups, and then import the table
+    #[arg(long, value_name = "FILE", requires = "dry_run")]
+    write_table: Option<PathBuf>,
+    /// For a table, the list of old and new addresses [default: NAME-addresses.csv beside the table]
+    #[arg(long, value_name = "FILE")]
+    addresses: Option<PathBuf>,
+    /// For a table, also upload the videos that were permanently deleted after an earlier run
+    #[arg(long)]
+    include_deleted: bool,
 }
 
 pub(crate) async fn run(session: &Session, arguments: ImportArguments) -> Result<(), Failure> {
-    let ImportArguments { paths, dry_run, visibility, language } = arguments;
-    let language = language.unwrap_or_else(Language::undetermined);
-    let mut remarks = Remarks::default();
-    let files = files::list(&paths, &mut remarks)?;
-    let plan = formats::plan(files, &Defaults { visibility: Visibility::from(visibility), language }, &mut remarks);
-    let mut report = Report { dry_run, videos: Vec::new(), collections: Vec::new(), remarks };
+    let language = arguments.language.clone().unwrap_or_else(Language::undetermined);
+    let defaults = Defaults { visibility: Visibility::from(arguments.visibility), language };
+    let report = Report { dry_run: arguments.dry_run, ..Report::default() };
+    match arguments.paths.as_slice() {
+        [path] if by_table::is_table(path) => import_table(session, path, &arguments, &defaults, report).await,
+        _ => import_files(session, &arguments, &defaults, report).await,
+    }
+}
+
+async fn import_files(
+    session: &Session,
+    arguments: &ImportArguments,
+    defaults: &Defaults,
+    mut report: Report,
+) -> Result<(), Failure> {
+    let files = files::list(&arguments.paths, &mut report.remarks)?;
+    if arguments.addresses.is_some() || arguments.include_deleted {
+        return Err(Failure::Usage("--addresses and --include-deleted need a table as the only PATH.".to_owned()));
+    }
+    let plan = formats::plan(files, defaults, &mut report.remarks);
     let transferred = transfer::run(session, &plan, &mut report).await;
-    if transferred.is_ok() || !report.videos.is_empty() {
-        session.output.show(&report, Report::render)?;
+    let table = arguments.write_table.as_deref().filter(|_| transferred.is_ok() && !plan.videos.is_empty());
+    if let Some(path) = table {
+        template::write(path, &plan, &mut report.remarks)
+            .map_err(|error| Failure::Failed(format!("Cannot write {}: {error}.", path.display())))?;
     }
-    if transferred.is_err() && !report.videos.is_empty() {
-        session.output.note("The import has stopped. Run the same command again to continue.");
+    show(session, &report, transferred)?;
+    if let Some(path) = table {
+        session.output.note(&format!("Fill in {}, and then import this table.", path.display()));
     }
-    transferred?;
     match report.remarks.error_count() {
         0 if plan.videos.is_empty() => Err(Failure::Failed("These paths contain no video to import.".to_owned())),
         0 => Ok(()),
         count => Err(Failure::Failed(format!("{count} of the files could not be imported. The list says why."))),
     }
+}
+
+async fn import_table(
+    session: &Session,
+    path: &Path,
+    arguments: &ImportArguments,
+    defaults: &Defaults,
+    mut report: Report,
+) -> Result<(), Failure> {
+    if arguments.write_table.is_some() {
+        return Err(Failure::Usage("--write-table needs folders or an export, but this is a table.".to_owned()));
+    }
+    let table = by_table::read(path, defaults, &mut report.remarks)?;
+    let list = (!report.dry_run).then(|| AddressList::prepare(path, arguments.addresses.as_deref())).transpose()?;
+    let transferred = transfer::table_rows::run(session, &table.rows, arguments.include_deleted, &mut report).await;
+    show(session, &report, transferred)?;
+    if let Some(list) = list.filter(|_| !report.videos.is_empty()) {
+        list.write(session, &report.videos, table.separator)?;
+    }
+    match report.remarks.error_count() {
+        0 if table.rows.is_empty() => Err(Failure::Failed("The table has no rows below its header.".to_owned())),
+        0 => Ok(()),
+        count => Err(Failure::Failed(format!(
+            "The list names {}. Correct the table or add what is missing, and run the command again.",
+            quantities::counted(count, "problem")
+        ))),
+    }
+}
+
+fn show(session: &Session, report: &Report, transferred: Result<(), Failure>) -> Result<(), Failure> {
+    if transferred.is_ok() || !report.videos.is_empty() {
+        session.output.show(report, Report::render)?;
+    }
+    if transferred.is_err() && !report.videos.is_empty() {
+        session.output.note("The import has stopped. Run the same command again to continue.");
+    }
+    transferred
 }

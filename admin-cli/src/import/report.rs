@@ -17,11 +17,13 @@ use crate::{
 /// The number of files that the text names for one harmless reason. A folder can contain thousands of photos.
 const NOTED_SOURCES_MAX: usize = 30;
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 pub(super) struct Report {
     pub(super) dry_run: bool,
     pub(super) videos: Vec<VideoLine>,
     pub(super) collections: Vec<CollectionLine>,
+    /// The number of videos from earlier runs of a table that have got their owner, audience or collection now.
+    pub(super) completed: usize,
     pub(super) remarks: Remarks,
 }
 
@@ -37,12 +39,20 @@ pub(super) enum Outcome {
 /// A video, with the details that its source has. The visibility is the one on the server.
 #[derive(Debug, Serialize)]
 pub(super) struct VideoLine {
-    source: String,
+    pub(super) source: String,
     outcome: Outcome,
     pub(super) id: Option<VideoId>,
-    title: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) old_id: Option<String>,
+    /// The cell of a table.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) owner: Option<String>,
+    /// The cell of a table.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) groups: Option<String>,
+    pub(super) title: String,
     description: String,
-    visibility: Visibility,
+    pub(super) visibility: Visibility,
     /// `None` if it is not uploaded yet, or if the server does not tell.
     pub(super) audience: Option<Audience>,
     recorded_at: Option<Timestamp>,
@@ -58,6 +68,9 @@ impl VideoLine {
             source: video.file.to_string(),
             outcome,
             id: stored.map(|stored| stored.id),
+            old_id: None,
+            owner: None,
+            groups: None,
             title: video.title.clone(),
             description: video.description.clone(),
             visibility: stored.map_or(video.visibility, |stored| stored.visibility),
@@ -67,6 +80,13 @@ impl VideoLine {
             captions: video.captions.iter().map(|caption| caption.language.clone()).collect(),
             len_bytes: video.file.len_bytes,
         }
+    }
+
+    fn audience_text(&self) -> String {
+        let owner = self.owner.iter().map(|name| format!("owner: {name}"));
+        let groups = self.groups.iter().map(|cell| format!("groups: {}", cell.replace('\n', ", ")));
+        let known = self.audience.iter().map(|audience| who_can_watch(Some(audience)));
+        owner.chain(groups).chain(known).collect::<Vec<_>>().join("; ")
     }
 }
 
@@ -109,7 +129,7 @@ impl Report {
                 video.recorded_at.map(|time| time.strftime("%F").to_string()).unwrap_or_default(),
                 bytes(video.len_bytes),
                 captions.join(" "),
-                who_can_watch(video.audience.as_ref()),
+                video.audience_text(),
             ];
             table::add(&mut rows, cells);
         }
@@ -157,6 +177,11 @@ impl Report {
             (false, _) => " The server processes them in the background.",
         };
         let present = self.videos.len() - count;
-        format!("{verb} {} ({size}). Already there: {present}.{ending}", counted(count, "video"))
+        let completed = match (self.completed, self.dry_run) {
+            (0, _) => String::new(),
+            (count, true) => format!(" Would complete: {count}."),
+            (count, false) => format!(" Completed: {count}."),
+        };
+        format!("{verb} {} ({size}). Already there: {present}.{completed}{ending}", counted(count, "video"))
     }
 }

@@ -59,8 +59,10 @@ pub(super) fn list(path: &Path, remarks: &mut Remarks) -> io::Result<Vec<SourceF
             skipped.note(source, remarks);
             continue;
         }
+        let own_path = path.join(inner.strip_prefix(&root).unwrap_or(&inner));
+        let within = super::ArchiveEntry { archive: archive.clone(), index, path: own_path };
         let file = SourceFile::new(inner, entry.size(), Some(Arc::clone(&root)));
-        let file = SourceFile { entry: Some((archive.clone(), index)), shown_path: source, ..file };
+        let file = SourceFile { entry: Some(within), shown_path: source, ..file };
         if entry.is_symlink() {
             remarks.error(file, "It is a link, which could leave the archive.");
         } else if entry.encrypted() || !METHODS.contains(&entry.compression()) {

@@ -4,23 +4,26 @@ mod archive;
 mod camera_chapters;
 mod code_page;
 mod duration;
+mod named_files;
 mod skipped;
 mod walk;
 
 use std::{
     fmt,
     fs::File,
-    io::{self, Read},
+    io::{self, Read, Seek as _, SeekFrom},
     path::{Component, Path, PathBuf},
     sync::{Arc, OnceLock},
 };
 
 use encoding_rs::{Encoding, WINDOWS_1252};
 use serde_json::Value;
+use triton_api::BlobHash;
 use unicode_normalization::UnicodeNormalization as _;
 
 use self::archive::Archive;
 pub(super) use self::{
+    named_files::NamedFiles,
     skipped::{IGNORE_FILES, Skipped},
     walk::list,
 };
@@ -28,6 +31,8 @@ use crate::quantities::bytes;
 
 /// Maximum size of a table, a JSON file or a description.
 const TEXT_BYTES_MAX: usize = 64 * 1024 * 1024;
+/// The length of each end of a file that its fingerprint covers. Servers keep fingerprints, so it must never change.
+const END_BYTES: u64 = 64 * 1024;
 const VIDEO_EXTENSIONS: &str = "3g2 3gp asf avi divx dv f4v flv m2p m2t m2ts m4v mkv mod mov mp4 mpe mpeg mpg mts mxf \
                                 ogm ogv qt tod ts vob webm wmv";
 const AUDIO_EXTENSIONS: &str = "aac aif aiff amr caf flac m4a m4b mka mp2 mp3 oga ogg opus wav wma";
@@ -44,8 +49,15 @@ pub(super) struct SourceFile {
     /// The path in the report.
     shown_path: String,
     duration_ms: OnceLock<Option<u64>>,
-    /// The archive, and the index of the file in it.
-    entry: Option<(Archive, usize)>,
+    entry: Option<ArchiveEntry>,
+}
+
+#[derive(Debug, Clone)]
+struct ArchiveEntry {
+    archive: Archive,
+    index: usize,
+    /// Begins with the part of an export that has the file. The file's own path begins with the first part.
+    path: PathBuf,
 }
 
 impl SourceFile {
@@ -53,6 +65,11 @@ impl SourceFile {
         let above_root = root.as_deref().and_then(Path::parent).or_else(|| path.parent()).unwrap_or(&path);
         let shown_path = path.strip_prefix(above_root).unwrap_or(&path).display().to_string();
         Self { name: name_of(&path), path, len_bytes, root, shown_path, duration_ms: OnceLock::new(), entry: None }
+    }
+
+    /// The path under which [`NamedFiles`] finds it.
+    pub(super) fn location(&self) -> &Path {
+        self.entry.as_ref().map_or(&self.path, |entry| &entry.path)
     }
 
     pub(super) fn folder(&self) -> &Path {
@@ -87,9 +104,28 @@ impl SourceFile {
     pub(super) fn read<T>(&self, consume: impl FnOnce(&mut dyn Read) -> io::Result<T>) -> io::Result<T> {
         let checked = |content: &mut dyn Read| consume(&mut ExactLength { content, left_bytes: self.len_bytes });
         match &self.entry {
-            Some((archive, index)) => checked(&mut archive.clone().by_index(*index)?),
+            Some(entry) => checked(&mut entry.archive.clone().by_index(entry.index)?),
             None => checked(&mut File::open(&self.path)?),
         }
+    }
+
+    /// The hash of its size and its two ends. A second run recognises a library by it, without reading all of that.
+    pub(super) fn fingerprint(&self) -> io::Result<BlobHash> {
+        let middle_bytes = self.len_bytes.saturating_sub(2 * END_BYTES);
+        let mut ends = self.len_bytes.to_be_bytes().to_vec();
+        if self.entry.is_some() {
+            self.read(|content| {
+                content.take(END_BYTES).read_to_end(&mut ends)?;
+                io::copy(&mut content.take(middle_bytes), &mut io::sink())?;
+                content.read_to_end(&mut ends)
+            })?;
+        } else {
+            let mut file = File::open(&self.path)?;
+            (&file).take(END_BYTES).read_to_end(&mut ends)?;
+            file.seek(SeekFrom::Start(END_BYTES + middle_bytes))?;
+            file.take(END_BYTES).read_to_end(&mut ends)?;
+        }
+        Ok(BlobHash::of(&ends))
     }
 
     pub(super) fn content(&self, bytes_max: usize) -> io::Result<Vec<u8>> {

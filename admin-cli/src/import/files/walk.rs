@@ -36,7 +36,9 @@ pub(in crate::import) fn list(paths: &[PathBuf], remarks: &mut Remarks) -> Resul
     let mut files = walk.files;
     files.sort_by(|a, b| {
         let by_folder = collator.compare(&a.folder().to_string_lossy(), &b.folder().to_string_lossy());
-        by_folder.then_with(|| collator.compare(&sorted_as(a.stem()), &sorted_as(b.stem()))).then_with(|| a.path.cmp(&b.path))
+        by_folder
+            .then_with(|| collator.compare(&sorted_as(a.stem()), &sorted_as(b.stem())))
+            .then_with(|| a.path.cmp(&b.path))
     });
     Ok(files)
 }

@@ -60,11 +60,9 @@ pub(super) fn attach(pool: &mut Pool, plan: &mut Plan, default: &Language, remar
         }
     }
     found.sort_by_key(|(name, ..)| (name.may_be_title, name.is_second_choice));
-    for (Ending { language, query, may_be_title, .. }, video, file) in found {
-        let mut language = language.unwrap_or_else(|| default.clone());
-        if query.kind == Some(CaptionKind::Captions) {
-            language = format!("{language}{SDH_ENDING}").parse().unwrap_or(language);
-        }
+    for (ending, video, file) in found {
+        let language = ending.track(default);
+        let Ending { query, may_be_title, .. } = ending;
         let captions = &mut plan.videos[video].captions;
         if captions.iter().any(|caption| caption.language == language) {
             remarks.note(file, "The video has other captions in this language.");
@@ -75,6 +73,16 @@ pub(super) fn attach(pool: &mut Pool, plan: &mut Plan, default: &Language, remar
             captions.push(PlannedCaption { file, language, query });
         }
     }
+}
+
+/// Captions that are known to belong to this video, whatever their name is.
+pub(in crate::import) fn of_video(video: &SourceFile, file: SourceFile, default: &Language) -> PlannedCaption {
+    let stem = file.stem();
+    let after_video = stem.strip_prefix(video.stem()).and_then(|rest| rest.strip_prefix(['.', '_', '-', ' ']));
+    let after_point = || Some(stem.split_once('.')?.1);
+    let only_tag = (stem.len() == 2 && stem != video.stem()).then_some(stem);
+    let ending = Ending::parse(after_video.or_else(after_point).or(only_tag).unwrap_or_default());
+    PlannedCaption { language: ending.track(default), query: ending.query, file }
 }
 
 /// The videos for each folder and name that their captions can have.
@@ -126,6 +134,15 @@ struct Ending {
 }
 
 impl Ending {
+    /// The tag under which the video keeps these captions.
+    fn track(&self, default: &Language) -> Language {
+        let language = self.language.clone().unwrap_or_else(|| default.clone());
+        if self.query.kind != Some(CaptionKind::Captions) {
+            return language;
+        }
+        format!("{language}{SDH_ENDING}").parse().unwrap_or(language)
+    }
+
     fn parse(text: &str) -> Self {
         let mut ending = Self::default();
         for word in text.to_lowercase().split(['.', '(', ')', '[', ']']).map(str::trim) {

@@ -21,7 +21,11 @@ pub(crate) fn is_in_period(time: Timestamp, period: &str) -> bool {
 }
 
 /// Gives the video the first readable one of these dates.
-pub(super) fn apply(texts: impl IntoIterator<Item = String>, video: &mut PlannedVideo, remarks: &mut Remarks) {
+pub(in crate::import) fn apply(
+    texts: impl IntoIterator<Item = String>,
+    video: &mut PlannedVideo,
+    remarks: &mut Remarks,
+) {
     for text in texts.into_iter().filter(|text| !text.is_empty()) {
         let text = in_iso_form(text.replace(char::is_whitespace, " "));
         if let Some(start) = start_of_period(&text) {

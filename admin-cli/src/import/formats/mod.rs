@@ -1,8 +1,8 @@
 //! Turns files into a plan. Each format takes the files that it knows, and leaves the others to the next one.
 
 mod audience;
-mod caption_files;
-mod dates;
+pub(super) mod caption_files;
+pub(super) mod dates;
 mod folders;
 mod meetings;
 mod nfo;

@@ -2,6 +2,7 @@
 
 mod layouts;
 mod privacy_cases;
+mod saved_tables;
 mod sidecar_dates;
 
 use std::fs;

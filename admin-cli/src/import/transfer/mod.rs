@@ -4,6 +4,7 @@ mod collections;
 mod history;
 mod scopes;
 mod sending;
+pub(super) mod table_rows;
 mod videos;
 
 use std::{collections::HashSet, time::Duration};
@@ -27,6 +28,7 @@ struct Transfer<'a> {
     user: Option<User>,
     /// False if the API token lacks the scope `manage`.
     can_manage: bool,
+    is_of_table: bool,
     history: History,
     /// The deleted videos, as soon as they are needed.
     trash: Option<HashSet<VideoId>>,
@@ -35,19 +37,26 @@ struct Transfer<'a> {
 }
 
 pub(super) async fn run(session: &Session, plan: &Plan, report: &mut Report) -> Result<(), Failure> {
-    let caller = session.client.session().await?;
-    let user = caller.user.filter(|_| !caller.open);
-    let history = History::open(session, user.as_ref(), report.dry_run);
-    let bar = progress_bar::transfer(plan.videos.iter().map(|video| video.file.len_bytes).sum(), "");
-    let mut transfer = Transfer { session, user, can_manage: true, history, trash: None, report, bar };
+    let total_bytes = plan.videos.iter().map(|video| video.file.len_bytes).sum();
+    let mut transfer = Transfer::open(session, total_bytes, report).await?;
     let result = transfer.run(plan).await;
     transfer.bar.finish_and_clear();
     result
 }
 
-impl Transfer<'_> {
+impl<'a> Transfer<'a> {
+    async fn open(session: &'a Session, total_bytes: u64, report: &'a mut Report) -> Result<Self, Failure> {
+        let caller = session.client.session().await?;
+        let user = caller.user.filter(|_| !caller.open);
+        let history = History::open(session, user.as_ref(), report.dry_run);
+        let bar = progress_bar::transfer(total_bytes, "");
+        Ok(Self { session, user, can_manage: true, is_of_table: false, history, trash: None, report, bar })
+    }
+
     async fn run(&mut self, plan: &Plan) -> Result<(), Failure> {
-        self.check_scopes(plan).await?;
+        let needs_manage = plan.playlists.iter().any(|playlist| !playlist.videos.is_empty())
+            || plan.videos.iter().any(|video| video.downloads_off || !video.captions.is_empty());
+        self.check_scopes(needs_manage).await?;
         let (mut arrivals, mut done_bytes) = (Vec::new(), 0);
         for (index, video) in plan.videos.iter().enumerate() {
             let count = format!("{} of {}", index + 1, plan.videos.len());

@@ -7,11 +7,11 @@ use triton_api::{
 };
 
 use super::Transfer;
-use crate::{failure::Failure, import::plan::Plan};
+use crate::failure::Failure;
 
 impl Transfer<'_> {
     /// A token cannot list its own scopes, so this sends one request for each that changes nothing.
-    pub(super) async fn check_scopes(&mut self, plan: &Plan) -> Result<(), Failure> {
+    pub(super) async fn check_scopes(&mut self, needs_manage: bool) -> Result<(), Failure> {
         let Some(user) = &self.user else { return Ok(()) };
         if user.role == Role::Viewer {
             return Err(Failure::Failed("You may not upload videos. An administrator can change that.".to_owned()));
@@ -30,8 +30,6 @@ impl Transfer<'_> {
             "The API token lacks {}. Use one with the scopes read, upload and manage, or `tritonctl login NAME`.",
             missing.join(" and ")
         );
-        let needs_manage = plan.playlists.iter().any(|playlist| !playlist.videos.is_empty())
-            || plan.videos.iter().any(|video| video.downloads_off || !video.captions.is_empty());
         if !can_upload || (needs_manage && !self.can_manage && !self.report.dry_run) {
             return Err(Failure::Failed(format!("{problem} Nothing was imported.")));
         }

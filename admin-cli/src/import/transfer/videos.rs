@@ -81,7 +81,7 @@ impl Transfer<'_> {
 
     async fn find_or_upload(&mut self, planned: &PlannedVideo) -> Result<Option<Arrival>, StepError> {
         let file = &planned.file;
-        let start = part_hashes(file, 1)?.pop().ok_or_else(|| StepError::Refused("The file is empty.".to_owned()))?;
+        let start = first_hash(file)?;
         let step = Step::Upload(file.len_bytes, start);
         let earlier: Option<VideoId> = self.history.result(step);
         let (outcome, mut video) = match self.find(file, start, earlier).await? {
@@ -98,21 +98,31 @@ impl Transfer<'_> {
             None => (Outcome::New, self.upload(file, &self.details(planned), start).await?),
         };
         if earlier != Some(video.id) {
-            if outcome == Outcome::Present && !video.title.split_whitespace().eq(planned.title.split_whitespace()) {
-                self.report
-                    .remarks
-                    .note(file, "You already have this file as a video, which keeps its title and details.");
-            }
-            if planned.downloads_off && !self.report.dry_run {
-                let patch = VideoPatch { allow_download: Some(false), ..VideoPatch::default() };
-                self.patiently(async || self.session.client.edit(video.id, &patch, None).await).await?;
-            }
-            if outcome == Outcome::New || video.recorded_at.is_none() {
-                self.fit_date(planned, &mut video).await?;
-            }
+            self.finish_details(planned, outcome, &mut video).await?;
         }
         self.history.add(step, video.id)?;
         Ok(Some(Arrival { outcome, video: Some(video) }))
+    }
+
+    /// Sets the details that an upload cannot carry.
+    pub(super) async fn finish_details(
+        &mut self,
+        planned: &PlannedVideo,
+        outcome: Outcome,
+        video: &mut Video,
+    ) -> Result<(), StepError> {
+        let file = &planned.file;
+        if outcome == Outcome::Present && !video.title.split_whitespace().eq(planned.title.split_whitespace()) {
+            self.report.remarks.note(file, "You already have this file as a video, which keeps its title and details.");
+        }
+        if planned.downloads_off && !self.report.dry_run {
+            let patch = VideoPatch { allow_download: Some(false), ..VideoPatch::default() };
+            self.patiently(async || self.session.client.edit(video.id, &patch, None).await).await?;
+        }
+        if outcome == Outcome::New || video.recorded_at.is_none() {
+            self.fit_date(planned, video).await?;
+        }
+        Ok(())
     }
 
     /// A year or month only replaces the time that the server has found if that lies outside of it.
@@ -138,6 +148,8 @@ impl Transfer<'_> {
         loop {
             let mut videos = self.patiently(async || self.session.client.find_file(&identity).await).await?.items;
             videos.retain(|video| Some(video.id) == earlier || self.is_own(video.can_own, video.owner.as_deref()));
+            // Two rows with their own old ids may have the same file.
+            videos.retain(|video| !self.is_of_table || video.old_id.is_none());
             if videos.is_empty() || identity.part_hashes.len() > 1 || file.len_bytes <= HASHED_PART_BYTES {
                 return Ok(videos.into_iter().max_by_key(|video| Some(video.id) == earlier));
             }
@@ -179,7 +191,7 @@ impl Transfer<'_> {
         Ok(video.is_some_and(|video| video.original_bytes != len_bytes || (video.can_manage && alike.is_empty())))
     }
 
-    fn details(&self, planned: &PlannedVideo) -> UploadDetails {
+    pub(super) fn details(&self, planned: &PlannedVideo) -> UploadDetails {
         UploadDetails {
             title: Some(planned.title.clone()),
             description: Some(planned.description.clone()),
@@ -202,7 +214,7 @@ impl Transfer<'_> {
         })
     }
 
-    async fn add_captions(&mut self, video: &Video, caption: &PlannedCaption) -> Result<(), StepError> {
+    pub(super) async fn add_captions(&mut self, video: &Video, caption: &PlannedCaption) -> Result<(), StepError> {
         let PlannedCaption { file, language, query } = caption;
         let step = Step::Captions(video.id, language);
         let mut uploaded = video.captions.iter().filter(|own| own.origin == CaptionOrigin::Uploaded && !own.automatic);
@@ -220,6 +232,10 @@ impl Transfer<'_> {
         }
         Ok(self.history.add(step, video.id)?)
     }
+}
+
+pub(super) fn first_hash(file: &SourceFile) -> Result<BlobHash, StepError> {
+    part_hashes(file, 1)?.pop().ok_or_else(|| StepError::Refused("The file is empty.".to_owned()))
 }
 
 /// The hashes of the first parts of a file.

@@ -7,4 +7,5 @@ mod links_as_ids;
 mod other_formats;
 mod repetition;
 mod shell;
+mod tables;
 mod takeout;
