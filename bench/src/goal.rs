@@ -65,6 +65,7 @@ pub(crate) const TOPICS: &[Topic] = &[
     LAUNCHES,
     COMMENTS,
     PEOPLE,
+    TABLES,
     ZIP,
     UNIVERSITY,
     GROWTH,
@@ -266,6 +267,18 @@ const QUEUE: Topic = Topic {
              asks in turn for any job, for one of an upload, and for one of an import.",
     bound_heading: "Goal",
     goals: &[ratio("job-choice", "time to choose a job: 100,000 waiting ones / 1,000", AtMost(2.0))],
+    remarks: &[],
+};
+
+const TABLES: Topic = Topic {
+    title: "Moving in by a table",
+    method: "`tritonctl import --dry-run` reads a table with ten columns, and prints its report. Each row has its own \
+             tiny file, and one of 20 owners and groups. A collection has 50 rows.",
+    bound_heading: "Goal",
+    goals: &[
+        ratio("table-growth", "time of a dry run: 100,000 rows / 10,000", AtMost(12.0)),
+        figure("table-time", "time of a dry run of 100,000 rows", Unbounded, "s"),
+    ],
     remarks: &[],
 };
 
