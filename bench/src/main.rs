@@ -16,12 +16,16 @@ mod spread;
 mod viewer;
 mod wrk;
 
-use std::path::PathBuf;
+use std::{
+    panic::{AssertUnwindSafe, catch_unwind},
+    path::PathBuf,
+};
 
-use anyhow::{Context as _, ensure};
+use anyhow::{anyhow, ensure};
 use clap::Parser;
 
 use crate::{
+    case_outcome::Outcome,
     cases::{AudienceOptions, CASES, Case, LiveOptions, SpeechOptions, UNREPORTED},
     harness::Bench,
     library::Library,
@@ -30,6 +34,7 @@ use crate::{
 
 /// Measures the services against nginx and plain loops, side by side
 #[derive(Debug, Parser)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent flags")]
 struct Cli {
     /// Number of rounds per comparison; each round measures every side once
     #[arg(long, default_value_t = 5, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
@@ -43,6 +48,9 @@ struct Cli {
     /// With --only, also replace the figures of these cases in the report
     #[arg(long)]
     record: bool,
+    /// Skip the cases that the report has from the same code
+    #[arg(long)]
+    resume: bool,
     /// Instead of measuring, write RESULTS.md again from the recorded figures
     #[arg(long)]
     rewrite: bool,
@@ -89,7 +97,12 @@ fn main() -> anyhow::Result<()> {
     }
     // The profile `quick` has no debug assertions either. The services come from the folder of this program.
     let is_in_release = std::env::current_exe()?.parent().is_some_and(|dir| dir.ends_with("release"));
-    let chosen = cli.cases(cfg!(debug_assertions) || !is_in_release)?;
+    let mut chosen = cli.cases(cfg!(debug_assertions) || !is_in_release)?;
+    let commit = results_page::measured_commit();
+    if cli.resume {
+        let report = Report::read(&cli.out)?;
+        chosen.retain(|case| !report.has_case(case.name, &commit));
+    }
     if cli.list {
         for case in chosen {
             println!("{:24} {}", case.name, case.what);
@@ -101,25 +114,38 @@ fn main() -> anyhow::Result<()> {
     if let Some(origin) = cli.fill {
         return bench.runtime.block_on(Library::LARGE.fill(&origin)).map(drop);
     }
-    let run = results_page::describe_run(&bench);
+    let run = results_page::describe_run(&bench, &commit);
+    let mut failed = Vec::new();
     for case in chosen {
         println!("\n== {}: {}", case.name, case.what);
-        let outcome = (case.run)(&bench).with_context(|| format!("the case {}", case.name))?;
-        let mut own = Report::default();
-        own.record(&run, &outcome);
-        println!("{}", own.excerpt());
-        // A later case may fail.
+        let Ok(outcome) = measure(case, &bench, &run).inspect_err(|error| println!("FAILED: {error:#}")) else {
+            failed.push(case.name);
+            continue;
+        };
+        // The run may be stopped at any time.
         if let Some(report) = &mut recorded
             && case.name != UNREPORTED
+            && !(outcome.findings.is_empty() && outcome.comparisons.is_empty())
         {
-            // JSON has no other numbers, so the file would become unreadable.
-            let is_finite = outcome.findings.iter().all(|one| one.value.low.is_finite() && one.value.high.is_finite());
-            ensure!(is_finite, "a figure of the case {} is not a finite number", case.name);
             report.record(&run, &outcome);
+            report.note_case(case.name, &commit);
             report.write(&cli.out)?;
         }
     }
+    ensure!(failed.is_empty(), "these cases failed, and keep their earlier figures: {}", failed.join(", "));
     Ok(())
+}
+
+fn measure(case: &Case, bench: &Bench, run: &str) -> anyhow::Result<Outcome> {
+    // The helpers that start services panic if they fail.
+    let outcome = catch_unwind(AssertUnwindSafe(|| (case.run)(bench))).map_err(|_| anyhow!("the case panicked"))??;
+    let mut own = Report::default();
+    own.record(run, &outcome);
+    println!("{}", own.excerpt());
+    // JSON has no other numbers, so the file would become unreadable.
+    let is_finite = outcome.findings.iter().all(|one| one.value.low.is_finite() && one.value.high.is_finite());
+    ensure!(is_finite, "a figure is not a finite number");
+    Ok(outcome)
 }
 
 #[cfg(test)]

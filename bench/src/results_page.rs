@@ -22,6 +22,7 @@ use crate::{
 
 const DATA: &str = "results.json";
 const PAGE: &str = "RESULTS.md";
+const DIRTY: &str = "-dirty";
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Report {
@@ -29,6 +30,9 @@ pub(crate) struct Report {
     figures: BTreeMap<String, Measured<Spread>>,
     /// The cells of each side, by the title of the comparison.
     rates: BTreeMap<String, Measured<Vec<String>>>,
+    /// The commit that each case has measured last.
+    #[serde(default)]
+    commits: BTreeMap<String, String>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -65,6 +69,15 @@ impl Report {
             let value = comparison.rows.iter().map(cells).collect();
             self.rates.insert(comparison.title.clone(), Measured { run: run.to_owned(), value });
         }
+    }
+
+    pub(crate) fn note_case(&mut self, case: &str, commit: &str) {
+        self.commits.insert(case.to_owned(), commit.to_owned());
+    }
+
+    /// Changes that are not committed may differ from run to run.
+    pub(crate) fn has_case(&self, case: &str, commit: &str) -> bool {
+        !commit.ends_with(DIRTY) && self.commits.get(case).is_some_and(|known| known == commit)
     }
 
     /// Only the figures that exist, each with its method.
@@ -159,13 +172,11 @@ impl Report {
 }
 
 /// The machine, date and commit in one line.
-pub(crate) fn describe_run(bench: &Bench) -> String {
+pub(crate) fn describe_run(bench: &Bench, commit: &str) -> String {
     let cpus = fs::read_to_string("/proc/cpuinfo").unwrap_or_default();
     let model = cpus.lines().find_map(|line| line.strip_prefix("model name")?.split(": ").nth(1));
     let cores = std::thread::available_parallelism().map_or(0, usize::from);
     let kernel = fs::read_to_string("/proc/sys/kernel/osrelease").unwrap_or_default();
-    let commit = Command::new("git").args(["describe", "--always", "--dirty"]).output();
-    let commit = commit.map(|output| String::from_utf8_lossy(&output.stdout).trim().to_owned()).unwrap_or_default();
     let day = jiff::Timestamp::now().strftime("%F");
     format!(
         "{day}, commit {commit}, {cores} cores of {}, Linux {}, `--rounds {} --seconds {}`.",
@@ -174,6 +185,18 @@ pub(crate) fn describe_run(bench: &Bench) -> String {
         bench.rounds,
         bench.seconds
     )
+}
+
+/// The last commit that changed more than documents and figures.
+pub(crate) fn measured_commit() -> String {
+    let git = |arguments: &[&str]| {
+        let code = ["--", ":/", ":/!*.md", ":/!docs", ":/!bench/results.json"];
+        let output = Command::new("git").args(arguments).args(code).output();
+        output.map(|output| String::from_utf8_lossy(&output.stdout).trim().to_owned()).unwrap_or_default()
+    };
+    let commit = git(&["log", "-1", "--format=%h"]);
+    let is_clean = !commit.is_empty() && git(&["status", "--porcelain", "--untracked-files=no"]).is_empty();
+    if is_clean { commit } else { commit + DIRTY }
 }
 
 fn cells(row: &Row) -> String {
@@ -254,5 +277,14 @@ mod tests {
         let dir = Path::new(env!("CARGO_MANIFEST_DIR"));
         let is_current = Report::read(dir).unwrap().page() == fs::read_to_string(dir.join(PAGE)).unwrap();
         assert!(is_current, "{PAGE} is outdated: run `target/debug/triton-bench --rewrite`");
+    }
+
+    #[test]
+    fn only_a_case_of_the_same_committed_code_counts_as_done() {
+        let mut report = Report::default();
+        report.note_case("zip", "abc");
+        report.note_case("table", "abc-dirty");
+        assert!(report.has_case("zip", "abc"));
+        assert!(!report.has_case("zip", "def") && !report.has_case("table", "abc-dirty"));
     }
 }
