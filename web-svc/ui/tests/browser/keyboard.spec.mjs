@@ -32,88 +32,92 @@ const test = base.extend({
 });
 
 for (const [name, viewport] of Object.entries(WINDOWS)) {
-  test(`the keyboard uploads, watches, asks, orders and shares ${name}`, async ({ course: { teacher, id, videos } }) => {
-    const { page } = teacher;
-    const dialog = page.getByRole('dialog');
-    await page.setViewportSize(viewport);
+  test(
+    `the keyboard uploads, watches, asks, orders and shares ${name}`,
+    { tag: name.includes('zoom') ? '@release' : [] },
+    async ({ course: { teacher, id, videos } }) => {
+      const { page } = teacher;
+      const dialog = page.getByRole('dialog');
+      await page.setViewportSize(viewport);
 
-    await test.step('uploading', async () => {
-      await teacher.visit('/upload');
-      const [chooser] = await Promise.all([page.waitForEvent('filechooser'), activate(button(page, 'Choose files'))]);
-      await chooser.setFiles(prepared('short.mp4'));
-      await expect(page.locator('[data-stage=received]')).toBeVisible();
-      await expectVisibleFocus(page, 'after its button has gone');
-      await tabTo(page.getByRole('link', { name: 'Record a video' }));
-    });
+      await test.step('uploading', async () => {
+        await teacher.visit('/upload');
+        const [chooser] = await Promise.all([page.waitForEvent('filechooser'), activate(button(page, 'Choose files'))]);
+        await chooser.setFiles(prepared('short.mp4'));
+        await expect(page.locator('[data-stage=received]')).toBeVisible();
+        await expectVisibleFocus(page, 'after its button has gone');
+        await tabTo(page.getByRole('link', { name: 'Record a video' }));
+      });
 
-    await test.step('watching', async () => {
-      await teacher.visit(`/v/${videos[0]}`);
-      await untilLoaded(page);
-      await tabTo(page.locator('media-time-range'));
-      await activate(button(page, 'Quality and speed'));
-      await expect(page.getByRole('menuitem').first()).toBeFocused();
-      await press(page, 'End');
-      await press(page, 'Escape');
-      await expect(button(page, 'Quality and speed')).toBeFocused();
-      await press(page, 'k');
-      await expectStart(page, 'the video');
-    });
+      await test.step('watching', async () => {
+        await teacher.visit(`/v/${videos[0]}`);
+        await untilLoaded(page);
+        await tabTo(page.locator('media-time-range'));
+        await activate(button(page, 'Quality and speed'));
+        await expect(page.getByRole('menuitem').first()).toBeFocused();
+        await press(page, 'End');
+        await press(page, 'Escape');
+        await expect(button(page, 'Quality and speed')).toBeFocused();
+        await press(page, 'k');
+        await expectStart(page, 'the video');
+      });
 
-    await test.step('asking and replying', async () => {
-      const thread = page.getByRole('listitem').filter({ hasText: 'Read page 12.' });
-      await expect(page.getByRole('tab', { name: 'Comments' })).toBeVisible();
-      await tabTo(page.getByRole('tab', { name: 'Up next' }));
-      await press(page, 'End');
-      await tabTo(page.getByRole('textbox', { name: 'Ask a question' }));
-      await page.keyboard.type('Who has a microscope?');
-      await activate(button(page, 'Send'));
-      await expectTold(page, 'Your comment was sent');
-      await activate(button(thread, 'Reply'));
-      await page.keyboard.type('And page 13.');
-      await press(page, 'Control+Enter');
-      await expectTold(page, 'Your reply was sent');
-      await expect(button(thread, 'Reply')).toBeFocused();
-      await teacher.screenshot(`keyboard-comments-${viewport.height}`);
-    });
+      await test.step('asking and replying', async () => {
+        const thread = page.getByRole('listitem').filter({ hasText: 'Read page 12.' });
+        await expect(page.getByRole('tab', { name: 'Comments' })).toBeVisible();
+        await tabTo(page.getByRole('tab', { name: 'Up next' }));
+        await press(page, 'End');
+        await tabTo(page.getByRole('textbox', { name: 'Ask a question' }));
+        await page.keyboard.type('Who has a microscope?');
+        await activate(button(page, 'Send'));
+        await expectTold(page, 'Your comment was sent');
+        await activate(button(thread, 'Reply'));
+        await page.keyboard.type('And page 13.');
+        await press(page, 'Control+Enter');
+        await expectTold(page, 'Your reply was sent');
+        await expect(button(thread, 'Reply')).toBeFocused();
+        await teacher.screenshot(`keyboard-comments-${viewport.height}`);
+      });
 
-    await test.step('deleting a comment, and walking back below the player', async () => {
-      const thread = page.getByRole('listitem').filter({ hasText: 'Who has a microscope?' });
-      await activate(thread.getByRole('button', { name: /^Options/ }), BACK);
-      await expect(page.getByRole('menuitem').first()).toBeFocused();
-      await press(page, 'End');
-      await press(page, 'Enter');
-      await activate(button(dialog, 'Delete'));
-      await expectTold(page, 'The comment was deleted');
-      await expect(page.getByRole('listitem').locator(':focus'), 'the next thread has the focus').toBeVisible();
-    });
+      await test.step('deleting a comment, and walking back below the player', async () => {
+        const thread = page.getByRole('listitem').filter({ hasText: 'Who has a microscope?' });
+        await activate(thread.getByRole('button', { name: /^Options/ }), BACK);
+        await expect(page.getByRole('menuitem').first()).toBeFocused();
+        await press(page, 'End');
+        await press(page, 'Enter');
+        await activate(button(dialog, 'Delete'));
+        await expectTold(page, 'The comment was deleted');
+        await expect(page.getByRole('listitem').locator(':focus'), 'the next thread has the focus').toBeVisible();
+      });
 
-    await test.step('sharing', async () => {
-      await activate(button(page, 'Share'), BACK);
-      await tabTo(dialog.getByRole('tab', { selected: true }), BACK);
-      await activate(dialog.getByRole('group', { name: 'Who can watch' }).getByRole('button'));
-      await expect(dialog.getByRole('radio', { checked: true })).toBeFocused();
-      await press(page, 'ArrowUp');
-      await activate(button(dialog, 'Copy link'));
-      await expect.poll(async () => (await teacher.send('GET', `/videos/${videos[0]}`)).visibility).toBe('internal');
-      await teacher.screenshot(`keyboard-share-${viewport.height}`);
-      await activate(button(dialog, 'Done'), BACK);
-      await expect(button(page, 'Share')).toBeFocused();
-    });
+      await test.step('sharing', async () => {
+        await activate(button(page, 'Share'), BACK);
+        await tabTo(dialog.getByRole('tab', { selected: true }), BACK);
+        await activate(dialog.getByRole('group', { name: 'Who can watch' }).getByRole('button'));
+        await expect(dialog.getByRole('radio', { checked: true })).toBeFocused();
+        await press(page, 'ArrowUp');
+        await activate(button(dialog, 'Copy link'));
+        await expect.poll(async () => (await teacher.send('GET', `/videos/${videos[0]}`)).visibility).toBe('internal');
+        await teacher.screenshot(`keyboard-share-${viewport.height}`);
+        await activate(button(dialog, 'Done'), BACK);
+        await expect(button(page, 'Share')).toBeFocused();
+      });
 
-    await test.step('ordering', async () => {
-      await teacher.visit(`/c/${id}`);
-      await activate(button(page, 'Change the order'));
-      await activate(button(page, 'Move Cells down'));
-      await press(page, 'Enter');
-      await expect(page.getByText('Cells is number 3 now')).toBeAttached();
-      await expect(button(page, 'Move Cells down')).toBeFocused();
-      await teacher.screenshot(`keyboard-order-${viewport.height}`);
-      await activate(button(page, 'Move Organs up'), BACK);
-      const titles = async () => (await teacher.send('GET', `/collections/${id}/videos`)).items.map(({ title }) => title);
-      await expect.poll(titles).toEqual(['Organs', 'Tissues', 'Cells']);
-      await activate(button(page, 'Done'), BACK);
-    });
-  });
+      await test.step('ordering', async () => {
+        await teacher.visit(`/c/${id}`);
+        await activate(button(page, 'Change the order'));
+        await activate(button(page, 'Move Cells down'));
+        await press(page, 'Enter');
+        await expect(page.getByText('Cells is number 3 now')).toBeAttached();
+        await expect(button(page, 'Move Cells down')).toBeFocused();
+        await teacher.screenshot(`keyboard-order-${viewport.height}`);
+        await activate(button(page, 'Move Organs up'), BACK);
+        const titles = async () => (await teacher.send('GET', `/collections/${id}/videos`)).items.map(({ title }) => title);
+        await expect.poll(titles).toEqual(['Organs', 'Tissues', 'Cells']);
+        await activate(button(page, 'Done'), BACK);
+      });
+    },
+  );
 }
 
 test('a busy button gets the focus back, and its message covers no control', async ({ admin }) => {

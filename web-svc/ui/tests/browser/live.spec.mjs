@@ -198,7 +198,7 @@ test('a viewer goes back, returns to live, and watches through an interruption a
   });
 });
 
-test('people broadcast from the browser, with and without a stream', async ({ sender, openSession }) => {
+test('people broadcast from the browser, with and without a stream', { tag: '@release' }, async ({ sender, openSession }) => {
   const owner = await openSession({ flags: [FAKE_DEVICES, ALLOW_DEVICES] });
   const guest = await openSession();
   const { page } = owner;

@@ -95,7 +95,7 @@ test('a cluster of three machines loses some of them', async ({ installation, op
   });
 });
 
-test('a fourth machine joins, dies, and is removed', async ({ installation, openCluster }) => {
+test('a fourth machine joins, dies, and is removed', { tag: '@release' }, async ({ installation, openCluster }) => {
   const cluster = await openCluster([A, B, C]);
   const { session, page } = cluster;
 

@@ -86,7 +86,7 @@ const test = base.extend({
 
 const videosOf = async (person, id) => (await person.send('GET', `/collections/${id}/videos`)).items;
 
-test('25 lectures go from a folder to a class on a desktop', async ({ teacher, write, shareLectures }) => {
+test('25 lectures go from a folder to a class on a desktop', { tag: '@release' }, async ({ teacher, write, shareLectures }) => {
   const { page } = teacher;
   const folder = path.dirname(await write('Biology/notes.pdf', 'notes'));
   const start = async () => {

@@ -36,7 +36,7 @@ const test = base.extend({
 });
 
 for (const [name, open] of Object.entries(BROWSERS)) {
-  test(`an upload and a broadcast play in ${name}`, async ({ site }) => {
+  test(`an upload and a broadcast play in ${name}`, { tag: name === 'Chromium' ? '@release' : [] }, async ({ site }) => {
     test.setTimeout(JOURNEY_MS);
     // Ubuntu has no package of Firefox.
     if (name === 'Firefox' && !existsSync(FIREFOX)) await cannotTest(`the page in Firefox, because ${FIREFOX} is missing`);
