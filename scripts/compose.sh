@@ -6,6 +6,7 @@
 #   compose.sh test            builds the images, plays a video and runs the chaos test, with separate data
 #   compose.sh smoke           plays a video through the same containers, with the programs from target/debug
 #   compose.sh upgrade COMMIT  replaces the programs of an earlier commit while a client reads
+# For the last two, PROGRAMS may name a folder with built programs, and EARLIER_PROGRAMS one with those of the commit.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 source scripts/docker.sh
 
@@ -297,11 +298,27 @@ clean_up_upgrade() {
   exit "$status"
 }
 
+# Builds the images with the tags `earlier` and `later`.
+images_for_upgrade() {
+  local service programs=(--locked --workspace --bin={web-svc,storage-svc,tritonctl})
+  export TRITON_TAG=earlier
+  if [ -z "${EARLIER_PROGRAMS:-}" ]; then
+    cp -r web-svc/ui/dist "$SCRATCH/earlier/web-svc/ui/dist"
+    CARGO_TARGET_DIR="$TARGET" cargo build "${programs[@]}" --manifest-path "$SCRATCH/earlier/Cargo.toml"
+  fi
+  PROGRAMS=${EARLIER_PROGRAMS:-} prebuilt storage storage-svc
+  PROGRAMS=${EARLIER_PROGRAMS:-} prebuilt web web-svc tritonctl
+  TRITON_TAG=later
+  [ -n "${PROGRAMS:-}" ] || cargo build "${programs[@]}"
+  prebuilt storage storage-svc
+  prebuilt web web-svc tritonctl
+  compose build --quiet etcd-1 proxy
+  for service in etcd proxy; do docker tag "tritontube/$service:later" "tritontube/$service:earlier"; done
+}
+
 # test_upgrade COMMIT: upgrades one container after the other to the programs of the working copy. No read may fail.
 test_upgrade() {
   export COMPOSE_PROJECT_NAME="${COMPOSE_PROJECT_NAME:-tritontube}-upgrade" TRITON_PUBLISH=127.0.0.1:0
-  # Like a cluster that the earlier programs have created, this one has no certificates for etcd.
-  export TRITON_ETCD_TLS=off
   local service proxy id reads
   scripts/images.sh
   choose_builder
@@ -309,19 +326,15 @@ test_upgrade() {
   SCRATCH=$(mktemp -d)
   trap clean_up_upgrade EXIT
   git worktree add --quiet --detach "$SCRATCH/earlier" "$1"
-  cp -r web-svc/ui/dist "$SCRATCH/earlier/web-svc/ui/dist"
-  say "Building the programs of $1, and then those of the working copy"
-  TRITON_TAG=earlier
-  CARGO_TARGET_DIR="$TARGET" cargo build --locked --workspace --bins --manifest-path "$SCRATCH/earlier/Cargo.toml"
-  prebuilt storage storage-svc
-  prebuilt web web-svc tritonctl
-  TRITON_TAG=later
-  cargo build --locked --workspace --bins --features triton-parakeet/engine
-  prebuilt storage storage-svc
-  prebuilt web web-svc tritonctl triton-speech triton-parakeet
+  say "Images with the programs of $1, and with those of the working copy"
+  images_for_upgrade
   export TRITON_TAG=earlier
-  compose build --quiet etcd-1 proxy
-  for service in etcd proxy; do docker tag "tritontube/$service:earlier" "tritontube/$service:later"; done
+  # The first releases had no certificates for etcd. Later ones start with their own settings.
+  if grep --quiet TRITON_ETCD_TLS "$SCRATCH/earlier/compose.yaml"; then
+    export COMPOSE_FILE=$SCRATCH/earlier/compose.yaml
+  else
+    export TRITON_ETCD_TLS=off
+  fi
   remove
   up
   smoke
@@ -330,12 +343,14 @@ test_upgrade() {
   watch "$proxy" "$id" "$SCRATCH/reads" &
   watcher=$!
   export TRITON_TAG=later
-  for service in storage-{1,2,3,4} "${WEBS[@]}" worker-1; do
+  unset COMPOSE_FILE
+  for service in etcd-{1,2,3} storage-{1,2,3,4} "${WEBS[@]}" worker-1; do
     say "Upgrading $service"
     compose up --detach --no-build --no-deps "$service"
     wait_until "$START_SECONDS" all_healthy || { logs; fail "$service is not healthy after its upgrade"; }
-    # Until the last service is upgraded, an older one would show private videos to everybody.
-    if [ "$service" = web-1 ] && (protect) 2>/dev/null && within web-1 tritonctl user list | grep smoke >/dev/null; then
+    # A release without accounts would show private videos to everybody.
+    if [ "$service" = web-1 ] && ! within web-2 tritonctl user list >/dev/null 2>&1 &&
+      (protect) 2>/dev/null && within web-1 tritonctl user list | grep smoke >/dev/null; then
       fail "the installation has accounts although web-2 does not know them"
     fi
   done
@@ -346,6 +361,7 @@ test_upgrade() {
     cat "$SCRATCH/reads.errors"
     fail "reads failed during the upgrade"
   fi
+  plays "http://proxy:8080/media/$id" 300
   protect
   smoke
   say "The upgrade lost none of $reads reads"
