@@ -55,7 +55,9 @@ test('an excerpt repeats as one view, and ends without the loop', { tag: '@relea
   session.page.on('request', (request) => request.postData()?.includes('begins_view') && reports.push(request.postDataJSON()));
   await website.embed(session, `${id}?t=5&end=0:06&loop=1&muted=1&autoplay=1#ü`);
   expect(await website.get('getMuted')).toBe(true);
-  await website.until('seeked', 4);
+  await expect.poll(() => reports.length).toBe(1);
+  // These repeats are long enough for a second view.
+  await website.until('seeked', (await website.heard('seeked')).length + 5);
   expect([await website.heard('ended'), await website.heard('pause')]).toEqual([[], []]);
 
   await website.call('setLoop', false);
