@@ -147,9 +147,10 @@ is_ready() {
 # The header that authorizes the uploads of `smoke`.
 AUTHORIZATION=()
 
-# Creates the first administrator and a token for uploads. Earlier versions have no accounts.
+# Creates the first administrator and a token for uploads, once. Earlier versions have no accounts.
 protect() {
   local token
+  [ ${#AUTHORIZATION[@]} -eq 0 ] || return 0
   within web-1 tritonctl user list >/dev/null 2>&1 || return 0
   token=$(within web-1 sh -euc '
     export HOME=/tmp
@@ -277,14 +278,14 @@ test_smoke() {
   broken_start
 }
 
-# watch PROXY ID REPORT: reads all segments of the video and the original repeatedly, and records every failed read.
+# watch PROXY ID REPORT: reads the manifests, the segments and the original of the video repeatedly, and records every failed read.
 watch() {
   local url urls base=$1/media/$2
   urls=$(curl -sf "$base/master.m3u8" | grep -v '^#' | while read -r playlist; do
     curl -sf "$base/$playlist" | grep -v '^#' | sed "s|^|$base/${playlist%/*}/|"
   done)
   while true; do
-    for url in $urls "$1/api/v1/videos/$2/download"; do
+    for url in "$base"/{manifest.mpd,master.m3u8} $urls "$1/api/v1/videos/$2/download"; do
       if curl -sS --fail --max-time 20 -o /dev/null "$url" 2>>"$3.errors"; then echo read; else echo "failed $url"; fi >>"$3"
     done
   done
@@ -337,6 +338,7 @@ test_upgrade() {
   fi
   remove
   up
+  protect
   smoke
   proxy=http://$(compose port proxy 8080)
   id=$(curl -sf "$proxy/api/v1/videos?q=smoke" | sed -n 's/.*"id":"\([^"]*\)".*/\1/p')
