@@ -18,7 +18,7 @@ await_server() {
 serves_page() {
   local script
   await_server
-  script=$(curl -sSf "$SERVER/" | grep -o '/assets/[^"]*\.js' | sed -n 1p) || fail "the server has no page"
+  script=$(curl -sSf "$SERVER/" | grep -o '/assets/[^" ]*\.js' | sed -n 1p) || fail "the server has no page"
   curl -sSf -o /dev/null "$SERVER$script"
 }
 
