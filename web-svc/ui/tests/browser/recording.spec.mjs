@@ -69,7 +69,7 @@ test('a recording in full size has its link at once, goes on at other pages, and
   await expect(button(page, 'Who can watch: Everyone. Change')).toBeVisible();
 });
 
-test('bytes from a short outage can be saved as a file, and are sent afterwards', async ({ session }) => {
+test('bytes from a short outage can be saved as a file, and are sent afterwards', { tag: '@release' }, async ({ session }) => {
   const { page, id } = await record(session, 'Screen');
   await page.route('**/api/**', (route) => route.abort());
   await expect(page.getByText('No connection')).toBeVisible();
@@ -161,7 +161,7 @@ test('the recording of a killed tab becomes a video that lacks at most the last 
   await untilLoaded(session.page);
 });
 
-test('a recording also ends without Stop', async ({ session }) => {
+test('a recording also ends without Stop', { tag: '@release' }, async ({ session }) => {
   await test.step('discarding asks first, and deletes the video', async () => {
     const { page } = session;
     await shrinkDevices(page, 5);

@@ -18,7 +18,8 @@ const GUIDE = path.join(import.meta.dirname, '../../../../../docs/use/embedding.
 const PUBLIC = { title: 'The water cycle', visibility: 'public' };
 
 for (const [name, open] of Object.entries({ Chromium: openChromium, Firefox: openFirefox })) {
-  test(`the example of the manual controls a video in ${name}`, async ({ installation, website }) => {
+  const tag = name === 'Firefox' ? '@release' : [];
+  test(`the example of the manual controls a video in ${name}`, { tag }, async ({ installation, website }) => {
     if (name === 'Firefox' && !existsSync(FIREFOX)) await cannotTest(`Player.js in Firefox, because ${FIREFOX} is missing`);
     const id = await installation.startWithVideo(PUBLIC, '--embed-origins', website.unrelatedOrigin);
     const [, example] = /```html\n(.*?)```/s.exec(await readFile(GUIDE, 'utf8'));
