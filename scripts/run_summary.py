@@ -26,6 +26,7 @@ class Stage:
     began_s: int
     ended_s: int
     has_failed: bool
+    is_skipped: bool
     is_beside: bool
     tests: list[Test]
 
@@ -43,10 +44,13 @@ def main(folder: Path) -> None:
     for tier in tiers:
         of_tier = [stage for stage in stages if stage.tier == tier]
         for stage in of_tier:
-            print_row(f"  {stage.name}", [stage], stage.budget_s, "in parallel" if stage.is_beside else "")
+            remark = "skipped" if stage.is_skipped else "in parallel" if stage.is_beside else ""
+            print_row(f"  {stage.name}", [stage], stage.budget_s, remark)
         print_row(tier, of_tier, budget_of(of_tier))
     if len(tiers) > 1:
         print_row("total", stages, budget_of(stages))
+    if skipped := [stage.name for stage in stages if stage.is_skipped]:
+        print(f"Skipped, because their inputs have passed before: {', '.join(skipped)}")
     for line in read_lines(folder / "not-tested.txt"):
         print(line)
     for test in (test for stage in stages for test in stage.tests if test.failure is not None):
@@ -61,7 +65,9 @@ def read_stage(folder: Path, line: str) -> Stage:
     tier, name, budget, began, ended, status, manner = line.split()
     files = [*folder.glob(f"{name}.xml"), *folder.glob(f"{name}-*.xml")]
     tests = [test for file in files for test in read_tests(file)]
-    return Stage(tier, name, int(budget), int(began), int(ended), status != "0", manner == "beside", tests)
+    is_skipped = status == "skipped"
+    has_failed = status != "0" and not is_skipped
+    return Stage(tier, name, int(budget), int(began), int(ended), has_failed, is_skipped, manner == "beside", tests)
 
 
 def read_tests(file: Path) -> list[Test]:

@@ -2,46 +2,54 @@
 # Runs tiers or single stages, and ends with their times and the slowest tests. Time never fails a run.
 #   test.sh [check|test|test-system|test-release|STAGE]...  the default is `test`
 # RUST_TESTS is a filter of nextest. If TEST_REPORTS names a folder, the summary includes the earlier runs in it.
+# .ci/run names the stages that have passed before in SKIPPED_STAGES. `test.sh --stages` prints the table below.
 # Alone, the tier `test` reuses the build of `make run`. With TEST_PROFILE=dev, it shares that of the other tiers.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
+readonly SERVER='web-svc storage-svc admin-cli' PAGE=web-svc/ui
+readonly IN_BROWSER="$SERVER $PAGE $PAGE/tests"
 # The tier, the stage, and its budget in seconds on two cores with an empty build cache.
+# stage_inputs.py derives the inputs of a stage from the folders after the colon. CI never skips a stage without them.
+# `rust` stands for all packages with their tests, and `code` for everything but the manual.
 readonly STAGES=(
   'check install-check 60'
-  'check lint 480 beside'
-  'check openapi 90 beside'
-  'check clippy 1080'
-  'check examples 30'
+  'check lint 480 beside : code'
+  'check openapi 90 beside : openapi'
+  'check clippy 1080 : rust'
+  'check examples 30 : rust'
   'test install 60'
-  'test page 120 beside'
+  "test page 120 beside : $PAGE $PAGE/tests"
   'test build 870'
-  'test unit 120'
+  'test repository 30'
+  'test unit 120 : rust'
   'test hooks 5 beside'
-  'test commands 90 beside'
-  'test api 510'
-  'test journey 30'
+  "test commands 90 beside : $SERVER docs"
+  "test api 510 : rust $PAGE"
+  "test journey 30 : $IN_BROWSER"
   'test-system install-system 180 beside'
+  'test-system ci-cache 45 beside : .ci/run'
   'test-system build-system 210'
-  'test-system promises 150'
-  'test-system cluster-commands 45'
-  'test-system integration 930'
-  'test-system ffmpeg7-cuts 60'
-  'test-system short-faults 120'
-  'test-system browser 360'
-  'test-system checkers 120'
+  "test-system promises 150 : $SERVER checkers"
+  "test-system cluster-commands 45 : $SERVER README.md"
+  "test-system integration 930 : rust $PAGE/index.html"
+  'test-system ffmpeg7-cuts 60 : rust'
+  'test-system short-faults 120 : rust'
+  "test-system help 15 : $IN_BROWSER docs"
+  "test-system browser 360 : $IN_BROWSER"
+  "test-system checkers 120 : $SERVER $PAGE checkers"
   'test-release build-release 0'
   'test-release translations 0'
   'test-release first-commands 0'
-  'test-release containers 0'
-  'test-release package 0'
-  'test-release helm 0'
+  'test-release containers 0 : compose.yaml .dockerignore deploy/services.Dockerfile scripts/compose.sh'
+  'test-release package 0 : deploy/package scripts/package.sh scripts/package-test.sh docs/run/install.md'
+  'test-release helm 0 : deploy/helm scripts/helm-test.sh'
   'test-release schemathesis 0'
   'test-release faults 0'
   'test-release ffmpeg7 0'
   'test-release long-tests 0'
   'test-release long-browser 0'
   'test-release monitoring 0'
-  'test-release parakeet 0'
+  'test-release parakeet 0 : crates/parakeet'
 )
 readonly JUNIT=target/nextest/default/junit.xml
 
@@ -68,14 +76,21 @@ stage_page() {
 }
 
 stage_build() {
+  if is_skipped api; then
+    build_programs
+    return
+  fi
   build_page
-  compile test --no-run "${UNIT_TARGETS[@]}" "${API_TARGETS[@]}"
+  compile test --no-run "${REPOSITORY_TARGETS[@]}" "${UNIT_TARGETS[@]}" "${API_TARGETS[@]}"
 }
 
-stage_unit() {
+# These tests read the whole repository, for example to check its links.
+stage_repository() {
   python3 -B -m unittest discover --start-directory scripts
-  fast_tests unit "${UNIT_TARGETS[@]}"
+  fast_tests repository "${REPOSITORY_TARGETS[@]}"
 }
+
+stage_unit() { fast_tests unit "${UNIT_TARGETS[@]}"; }
 
 stage_api() { fast_tests api "${API_TARGETS[@]}"; }
 
@@ -97,7 +112,9 @@ stage_journey() { playwright_test journey --project journey; }
 
 stage_install_system() { scripts/install.sh system; }
 
-stage_build_system() { build_everything; }
+stage_ci_cache() { python3 -B -m unittest discover --start-directory scripts/tests; }
+
+stage_build_system() { if is_skipped integration; then build_programs; else build_everything; fi; }
 
 stage_promises() { with_quick_ffmpeg scripts/promises.sh; }
 
@@ -116,6 +133,9 @@ stage_ffmpeg7_cuts() {
 }
 
 stage_short_faults() { scripts/rust-tests.sh "($RUST_TESTS) & $SHORT_FAULT_TESTS"; }
+
+# The stage `browser` has this test, too, but a change of the manual needs no other.
+stage_help() { playwright_test help help.spec.mjs --no-deps --project pages; }
 
 stage_browser() {
   use_memory_for_files
@@ -239,9 +259,21 @@ build_everything() {
   compile build "${ALL_TARGETS[@]}"
 }
 
+# With `--examples`, the dependencies get the same features as for the tests, so cargo does not compile them again.
+build_programs() {
+  scripts/ui.sh
+  compile build --bins --examples
+}
+
+is_skipped() { [[ " ${SKIPPED_STAGES:-} " == *" $1 "* ]]; }
+
 # run_stage TIER STAGE BUDGET [beside]
 run_stage() {
   local began=$EPOCHSECONDS status
+  if is_skipped "$2"; then
+    echo "$1 $2 $3 $began $began skipped ${4:-alone}" >>"$TEST_REPORTS/stages.txt"
+    return
+  fi
   say "Stage: $2"
   # In a condition, the stage would continue after its first failed command.
   set +e
@@ -265,6 +297,10 @@ run_beside() {
   for row in "${beside[@]}"; do run_stage $row; done
 }
 
+if [ "${1:-}" = --stages ]; then
+  printf '%s\n' "${STAGES[@]}"
+  exit
+fi
 [ $# -gt 0 ] || set -- test
 names=$(printf '%s\n' "${STAGES[@]}" | awk '!seen[$1]++ { printf "%s ", $1 } { printf "%s ", $2 }')
 for name; do
@@ -296,7 +332,7 @@ trap 'python3 scripts/run_summary.py "$TEST_REPORTS" || true' EXIT
 # whisper.cpp is compiled while the other packages are installed.
 [[ ! " $* " =~ \ (test|build)-system\  ]] || scripts/install.sh speech
 beside=()
-for row in "${STAGES[@]}"; do
+for row in "${STAGES[@]%% :*}"; do
   read -r tier stage budget manner <<<"$row"
   [[ " $* " == *" $tier "* || " $* " == *" $stage "* ]] || continue
   if [ "$manner" = beside ]; then

@@ -19,7 +19,8 @@ TRITON_PROGRAMS=$(realpath --canonicalize-missing "$TARGET/${TEST_PROFILE/dev/de
 export TRITON_PROGRAMS
 
 # `make test` has the targets of `cargo test`. The manifests mark all others with `test = false`.
-readonly UNIT_TARGETS=(--lib --bin xtask)
+readonly REPOSITORY_TARGETS=(--bin xtask)
+readonly UNIT_TARGETS=(--lib)
 readonly API_TARGETS=(--test cli --test http --test web)
 readonly ALL_TARGETS=(--lib --bins --test '*')
 # The feature `system-tests` adds these modules to the targets of `make test`.
