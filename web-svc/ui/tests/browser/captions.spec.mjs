@@ -142,82 +142,78 @@ test('a text track of the file is read over the picture, and corrected', async (
   });
 });
 
-test(
-  'captions are added on the Edit page, reach the players, and are deleted',
-  { tag: '@release' },
-  async ({ film: { session, page, id } }) => {
-    await session.ready(id);
-    await session.visit(`/v/${id}`);
-    await expect(page.getByRole('tab', { name: 'Transcript' })).toBeVisible({ timeout: ENCODING_MS });
-    const dialog = page.getByRole('dialog', { name: 'Add captions' });
-    const fileField = dialog.getByLabel(/^File/);
-    const add = dialog.getByRole('button', { name: 'Add', exact: true });
+test('captions are added on the Edit page, reach the players, and are deleted', async ({ film: { session, page, id } }) => {
+  await session.ready(id);
+  await session.visit(`/v/${id}`);
+  await expect(page.getByRole('tab', { name: 'Transcript' })).toBeVisible({ timeout: ENCODING_MS });
+  const dialog = page.getByRole('dialog', { name: 'Add captions' });
+  const fileField = dialog.getByLabel(/^File/);
+  const add = dialog.getByRole('button', { name: 'Add', exact: true });
 
-    await test.step('a file without a readable cue is refused', async () => {
-      await pickAction(page, 'Captions');
-      await expect(page.getByRole('button', { name: 'Add captions' })).toBeVisible();
-      await expect(page.locator('input:focus'), 'nobody came to change the title').toHaveCount(0);
-      await page.getByRole('button', { name: 'Add captions' }).click();
-      expect(await fileField.evaluate(getsDroppedFile), 'the field takes a dropped file').toBe(true);
-      await fileField.setInputFiles(textFile('film.fr.srt', '1\n00:00:01,000 --> soon\nHello\n'));
-      await expect(dialog.getByLabel('Language'), 'the name of the file says it').toHaveValue('fr');
-      await add.click();
-      await expect(dialog.getByRole('alert')).toContainText('Line 2');
-      await session.picture('watch-captions-refused');
-    });
+  await test.step('a file without a readable cue is refused', async () => {
+    await pickAction(page, 'Captions');
+    await expect(page.getByRole('button', { name: 'Add captions' })).toBeVisible();
+    await expect(page.locator('input:focus'), 'nobody came to change the title').toHaveCount(0);
+    await page.getByRole('button', { name: 'Add captions' }).click();
+    expect(await fileField.evaluate(getsDroppedFile), 'the field takes a dropped file').toBe(true);
+    await fileField.setInputFiles(textFile('film.fr.srt', '1\n00:00:01,000 --> soon\nHello\n'));
+    await expect(dialog.getByLabel('Language'), 'the name of the file says it').toHaveValue('fr');
+    await add.click();
+    await expect(dialog.getByRole('alert')).toContainText('Line 2');
+    await session.picture('watch-captions-refused');
+  });
 
-    await test.step('added captions can be chosen as soon as one returns to the video', async () => {
-      await fileField.setInputFiles(textFile('film.de.srt', `${subRip(GERMAN_CUE)}\n2\n00:00:18,000 --> soon\nlost\n`));
-      await dialog.getByLabel(/^Name in the menu/).fill('Karaoke');
-      await dialog.getByLabel(/hard of hearing/).check();
-      await session.picture('watch-captions-add');
-      await add.click();
-      await expect(dialog.getByRole('status').getByText('Line 6 was left out')).toBeVisible();
-      await session.picture('watch-captions-added');
-      await dialog.getByRole('button', { name: 'Done' }).click();
-      await expect(dialog).toBeHidden();
-      await backToVideo(page);
-      await pickCaptions(page, 'German (Karaoke)');
-      await expectShown(page, [GERMAN_CUE]);
-      await session.picture('watch-captions-two');
-      await page.setViewportSize({ width: 320, height: 700 });
-      const extra_px = () => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-      await expect.poll(extra_px, 'the page fits a small phone').toBeLessThanOrEqual(0);
-      await page.setViewportSize(WIDTHS.desktop);
-    });
+  await test.step('added captions can be chosen as soon as one returns to the video', async () => {
+    await fileField.setInputFiles(textFile('film.de.srt', `${subRip(GERMAN_CUE)}\n2\n00:00:18,000 --> soon\nlost\n`));
+    await dialog.getByLabel(/^Name in the menu/).fill('Karaoke');
+    await dialog.getByLabel(/hard of hearing/).check();
+    await session.picture('watch-captions-add');
+    await add.click();
+    await expect(dialog.getByRole('status').getByText('Line 6 was left out')).toBeVisible();
+    await session.picture('watch-captions-added');
+    await dialog.getByRole('button', { name: 'Done' }).click();
+    await expect(dialog).toBeHidden();
+    await backToVideo(page);
+    await pickCaptions(page, 'German (Karaoke)');
+    await expectShown(page, [GERMAN_CUE]);
+    await session.picture('watch-captions-two');
+    await page.setViewportSize({ width: 320, height: 700 });
+    const extra_px = () => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+    await expect.poll(extra_px, 'the page fits a small phone').toBeLessThanOrEqual(0);
+    await page.setViewportSize(WIDTHS.desktop);
+  });
 
-    await test.step('a player that follows the DASH manifest finds the same captions', async () => {
-      const dash = await page.evaluateHandle(loadGermanFromManifest, `/media/${id}/manifest.mpd`);
-      await expect.poll(() => dash.evaluate(({ texts }) => texts.join())).toContain(GERMAN_CUE);
-      const tracks = await dash.evaluate(({ player }) => player.getTextTracks());
-      expect(tracks.map(({ language }) => language).sort()).toEqual(['de', 'en']);
-      expect(tracks).toContainEqual(expect.objectContaining({ language: 'de', label: 'Karaoke' }));
-      await dash.evaluate(({ player }) => player.destroy());
-    });
+  await test.step('a player that follows the DASH manifest finds the same captions', async () => {
+    const dash = await page.evaluateHandle(loadGermanFromManifest, `/media/${id}/manifest.mpd`);
+    await expect.poll(() => dash.evaluate(({ texts }) => texts.join())).toContain(GERMAN_CUE);
+    const tracks = await dash.evaluate(({ player }) => player.getTextTracks());
+    expect(tracks.map(({ language }) => language).sort()).toEqual(['de', 'en']);
+    expect(tracks).toContainEqual(expect.objectContaining({ language: 'de', label: 'Karaoke' }));
+    await dash.evaluate(({ player }) => player.destroy());
+  });
 
-    await test.step('deleted captions leave the list and the player, and come back with Undo', async () => {
-      const remove = page.getByRole('button', { name: 'Delete German (Karaoke)' });
-      const german = page.locator('[data-caption=de]');
-      const english = page.locator('[data-caption=en]');
-      await pickAction(page, 'Captions');
-      await remove.click();
-      await expect(german).toHaveCount(0);
-      await page.getByRole('button', { name: 'Undo' }).click();
-      await remove.click();
-      await expect(german).toHaveCount(0);
-      await expect(english).toBeVisible();
-      await expect(english.getByRole('button', { name: 'Delete' }), 'the captions of the file stay').toHaveCount(0);
-      await session.picture('edit');
-      await session.audit('edit');
-      await backToVideo(page);
-      await expect(page.locator('track[srclang=en]')).toBeAttached();
-      await expect(page.locator('track[srclang=de]')).toHaveCount(0);
-      await expectShown(page, []);
-      await pickCaptions(page, 'English');
-      await expectShown(page, [ENGLISH_CUE]);
-    });
-  },
-);
+  await test.step('deleted captions leave the list and the player, and come back with Undo', async () => {
+    const remove = page.getByRole('button', { name: 'Delete German (Karaoke)' });
+    const german = page.locator('[data-caption=de]');
+    const english = page.locator('[data-caption=en]');
+    await pickAction(page, 'Captions');
+    await remove.click();
+    await expect(german).toHaveCount(0);
+    await page.getByRole('button', { name: 'Undo' }).click();
+    await remove.click();
+    await expect(german).toHaveCount(0);
+    await expect(english).toBeVisible();
+    await expect(english.getByRole('button', { name: 'Delete' }), 'the captions of the file stay').toHaveCount(0);
+    await session.picture('edit');
+    await session.audit('edit');
+    await backToVideo(page);
+    await expect(page.locator('track[srclang=en]')).toBeAttached();
+    await expect(page.locator('track[srclang=de]')).toHaveCount(0);
+    await expectShown(page, []);
+    await pickCaptions(page, 'English');
+    await expectShown(page, [ENGLISH_CUE]);
+  });
+});
 
 /** Waits until the player shows exactly these texts over the picture. */
 async function expectShown(page, texts) {

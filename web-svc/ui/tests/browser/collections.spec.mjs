@@ -191,7 +191,7 @@ test('three clicks share a collection with a class, whose pupils watch it in a r
   });
 });
 
-test('the clips play in a row for a guest on a phone, and on another website', { tag: '@release' }, async ({ summer, openSession }) => {
+test('the clips play in a row for a guest on a phone, and on another website', async ({ summer, openSession }) => {
   const { owner, clips, id } = summer;
   const guest = await openSession();
   const { page } = guest;

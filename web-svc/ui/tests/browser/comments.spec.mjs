@@ -34,56 +34,52 @@ const test = base.extend({
 const commentsOf = ({ page }) => page.getByRole('region', { name: 'Comments' });
 
 for (const [device, viewport] of Object.entries(WIDTHS)) {
-  test(
-    `a question at a moment gets its answer on the ${device}`,
-    { tag: device === 'desktop' ? '@release' : [] },
-    async ({ lesson: { video, teacher, openAsPupil } }) => {
-      const pupil = await openAsPupil('Ada', '7b');
-      await Promise.all([pupil, teacher].map(({ page }) => page.setViewportSize(viewport)));
-      const question = 'Why <b>two</b> cells?';
-      const answer = 'Look at 0:05.';
-      const comments = commentsOf(pupil);
-      await pupil.visit(`/v/${video}?t=${MOMENT_S}`);
-      // The video may have begun to play by itself.
-      await untilLoaded(pupil.page);
-      await pupil.page.evaluate((time_s) => {
-        window.triton.video.pause();
-        window.triton.video.currentTime = time_s;
-      }, MOMENT_S);
-      if (device === 'phone') await pupil.page.getByRole('tab', { name: 'Comments' }).click();
-      await expect(comments.getByRole('checkbox', { name: `At 0:${MOMENT_S}` })).toBeVisible();
-      await comments.getByRole('textbox').fill(question);
-      // The comments move between their tab and their place below the description, and the draft moves with them.
-      await pupil.page.setViewportSize(WIDTHS.desktop);
-      await expect(pupil.page.getByRole('tab', { name: 'Comments' })).toHaveCount(0);
-      await pupil.page.setViewportSize(viewport);
-      await comments.getByRole('button', { name: 'Send' }).click();
-      await expect(comments.getByRole('listitem').getByText(question)).toBeVisible();
-      await expect(pupil.page.locator('.comment-marks button')).toHaveCount(1);
-      // The question is no longer on the first page.
-      for (let count = 0; count < 20 && device === 'desktop'; count++)
-        await teacher.send('POST', `/videos/${video}/comments`, { text: `Note ${count}` });
+  test(`a question at a moment gets its answer on the ${device}`, async ({ lesson: { video, teacher, openAsPupil } }) => {
+    const pupil = await openAsPupil('Ada', '7b');
+    await Promise.all([pupil, teacher].map(({ page }) => page.setViewportSize(viewport)));
+    const question = 'Why <b>two</b> cells?';
+    const answer = 'Look at 0:05.';
+    const comments = commentsOf(pupil);
+    await pupil.visit(`/v/${video}?t=${MOMENT_S}`);
+    // The video may have begun to play by itself.
+    await untilLoaded(pupil.page);
+    await pupil.page.evaluate((time_s) => {
+      window.triton.video.pause();
+      window.triton.video.currentTime = time_s;
+    }, MOMENT_S);
+    if (device === 'phone') await pupil.page.getByRole('tab', { name: 'Comments' }).click();
+    await expect(comments.getByRole('checkbox', { name: `At 0:${MOMENT_S}` })).toBeVisible();
+    await comments.getByRole('textbox').fill(question);
+    // The comments move between their tab and their place below the description, and the draft moves with them.
+    await pupil.page.setViewportSize(WIDTHS.desktop);
+    await expect(pupil.page.getByRole('tab', { name: 'Comments' })).toHaveCount(0);
+    await pupil.page.setViewportSize(viewport);
+    await comments.getByRole('button', { name: 'Send' }).click();
+    await expect(comments.getByRole('listitem').getByText(question)).toBeVisible();
+    await expect(pupil.page.locator('.comment-marks button')).toHaveCount(1);
+    // The question is no longer on the first page.
+    for (let count = 0; count < 20 && device === 'desktop'; count++)
+      await teacher.send('POST', `/videos/${video}/comments`, { text: `Note ${count}` });
 
-      await teacher.visit('/questions');
-      await expect(teacher.page.getByText(question)).toBeVisible();
-      await teacher.screenshot(`questions-${device}`);
-      await teacher.page.getByRole('button', { name: /^Notices/ }).click();
-      await teacher.page.getByRole('link', { name: 'Ada asked about “Mitosis”' }).click();
-      await expect(teacher.page.getByRole('textbox', { name: 'Your reply to Ada' })).toBeFocused();
-      await expect(teacher.page.getByRole('textbox', { name: 'Your reply to Ada' })).toBeInViewport();
-      await teacher.page.keyboard.type(answer);
-      await expect(teacher.page.locator('video')).toHaveJSProperty('currentTime', MOMENT_S);
-      await teacher.screenshot(`answer-${device}`);
-      await teacher.page.keyboard.press('Control+Enter');
-      await expect(teacher.page.getByRole('listitem').filter({ hasText: answer }).getByText('Answered')).toBeVisible();
+    await teacher.visit('/questions');
+    await expect(teacher.page.getByText(question)).toBeVisible();
+    await teacher.screenshot(`questions-${device}`);
+    await teacher.page.getByRole('button', { name: /^Notices/ }).click();
+    await teacher.page.getByRole('link', { name: 'Ada asked about “Mitosis”' }).click();
+    await expect(teacher.page.getByRole('textbox', { name: 'Your reply to Ada' })).toBeFocused();
+    await expect(teacher.page.getByRole('textbox', { name: 'Your reply to Ada' })).toBeInViewport();
+    await teacher.page.keyboard.type(answer);
+    await expect(teacher.page.locator('video')).toHaveJSProperty('currentTime', MOMENT_S);
+    await teacher.screenshot(`answer-${device}`);
+    await teacher.page.keyboard.press('Control+Enter');
+    await expect(teacher.page.getByRole('listitem').filter({ hasText: answer }).getByText('Answered')).toBeVisible();
 
-      const [{ path }] = (await pupil.send('GET', '/notifications')).items;
-      await pupil.visit(path);
-      await expect(comments.getByRole('listitem').filter({ hasText: question }).getByRole('link', { name: '0:05' })).toBeVisible();
-      if (device === 'phone') await pupil.audit('comments');
-      await pupil.picture(`comments-${device}`);
-    },
-  );
+    const [{ path }] = (await pupil.send('GET', '/notifications')).items;
+    await pupil.visit(path);
+    await expect(comments.getByRole('listitem').filter({ hasText: question }).getByRole('link', { name: '0:05' })).toBeVisible();
+    if (device === 'phone') await pupil.audit('comments');
+    await pupil.picture(`comments-${device}`);
+  });
 }
 
 test('the other class has an empty discussion of its own', async ({ lesson: { video, openAsPupil } }) => {

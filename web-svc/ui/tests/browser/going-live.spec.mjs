@@ -81,7 +81,7 @@ test('a teacher is live for a class in 2 clicks, and answers a question beside t
   });
 });
 
-test('an instructor goes live from a learning platform, in a window', { tag: '@release' }, async ({ installation, openSession }) => {
+test('an instructor goes live from a learning platform, in a window', async ({ installation, openSession }) => {
   await installation.startWeb();
   const session = await openSession({ flags: [FAKE_DEVICES, ALLOW_DEVICES, ONE_PROCESS] });
   const { page } = session;

@@ -9,7 +9,7 @@ const CLIP = { seconds: 20, frames: 200 };
 /** The player explains a wait after two seconds. */
 const EXPLAINED_MS = 3_000;
 
-test('a player that opens early goes on to the end', { tag: '@release' }, async ({ installation, openSession }) => {
+test('a player that opens early goes on to the end', async ({ installation, openSession }) => {
   const encoder = await startWithHeldEncoder(installation);
   const session = await openSession();
   const { page } = session;

@@ -21,42 +21,38 @@ const test = base.extend({
   },
 });
 
-test(
-  'screen and camera both keep moving while the tab is hidden',
-  { tag: '@release' },
-  async ({ installation, plainBrowser: { page, context } }) => {
-    await installation.startWeb('--transcode-slots', '0');
-    const otherTab = await context.newPage();
-    await page.bringToFront();
-    await throttleHiddenTimers(page);
-    await recordControl(page);
-    await page.goto(`${installation.url}/record`);
-    await preview(page, 'Both');
-    const video = `${installation.url}/api/v1/videos/${await start(page)}`;
-    await otherTab.bringToFront();
-    await expect.poll(() => page.evaluate(() => document.hidden)).toBe(true);
-    // The page's clock rounds down, and may be a moment behind.
-    const from_s = (await elapsed(page)) + 2;
-    await recordUntil(page, from_s + PARTS * PART_S);
-    // The tab stays hidden, so that no later frame can count.
-    await button(page, 'Stop').dispatchEvent('click');
-    await expect.poll(async () => (await (await fetch(video)).json()).state).not.toBe('uploading');
+test('screen and camera both keep moving while the tab is hidden', async ({ installation, plainBrowser: { page, context } }) => {
+  await installation.startWeb('--transcode-slots', '0');
+  const otherTab = await context.newPage();
+  await page.bringToFront();
+  await throttleHiddenTimers(page);
+  await recordControl(page);
+  await page.goto(`${installation.url}/record`);
+  await preview(page, 'Both');
+  const video = `${installation.url}/api/v1/videos/${await start(page)}`;
+  await otherTab.bringToFront();
+  await expect.poll(() => page.evaluate(() => document.hidden)).toBe(true);
+  // The page's clock rounds down, and may be a moment behind.
+  const from_s = (await elapsed(page)) + 2;
+  await recordUntil(page, from_s + PARTS * PART_S);
+  // The tab stays hidden, so that no later frame can count.
+  await button(page, 'Stop').dispatchEvent('click');
+  await expect.poll(async () => (await (await fetch(video)).json()).state).not.toBe('uploading');
 
-    const control_s = await controlTimes(page, installation.dir);
-    for (const [name, crop] of Object.entries(CROPS)) {
-      const times_s = await changeTimes(`${video}/download`, crop);
-      for (let part = 0; part < PARTS; part += 1) {
-        const isInPart = (time_s) => Math.floor((time_s - from_s) / PART_S) === part;
-        const frames = times_s.filter(isInPart).length;
-        const control = control_s.filter(isInPart).length;
-        const message = `frames of the ${name} in part ${part}, where the control has ${control}`;
-        expect(frames, message).toBeGreaterThanOrEqual(control * SHARE_OF_CONTROL_MIN);
-        // A throttled timer fires once per second, however poor the control is.
-        expect(frames, message).toBeGreaterThan(PART_S + 1);
-      }
+  const control_s = await controlTimes(page, installation.dir);
+  for (const [name, crop] of Object.entries(CROPS)) {
+    const times_s = await changeTimes(`${video}/download`, crop);
+    for (let part = 0; part < PARTS; part += 1) {
+      const isInPart = (time_s) => Math.floor((time_s - from_s) / PART_S) === part;
+      const frames = times_s.filter(isInPart).length;
+      const control = control_s.filter(isInPart).length;
+      const message = `frames of the ${name} in part ${part}, where the control has ${control}`;
+      expect(frames, message).toBeGreaterThanOrEqual(control * SHARE_OF_CONTROL_MIN);
+      // A throttled timer fires once per second, however poor the control is.
+      expect(frames, message).toBeGreaterThan(PART_S + 1);
     }
-  },
-);
+  }
+});
 
 /** Chromium spares a tab that captures, so the test applies the usual limit for hidden tabs itself. Workers keep their pace. */
 function throttleHiddenTimers(page) {

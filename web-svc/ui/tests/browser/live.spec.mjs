@@ -124,87 +124,81 @@ test('the broadcast of a new stream starts by itself for a guest who waits', asy
   });
 });
 
-test(
-  'a viewer goes back, returns to live, and watches through an interruption and the end',
-  { tag: '@release' },
-  async ({ sender, openSession }) => {
-    const owner = await openSession();
-    const guest = await openSession();
-    const { page } = guest;
-    const stream = await addStream(owner);
+test('a viewer goes back, returns to live, and watches through an interruption and the end', async ({ sender, openSession }) => {
+  const owner = await openSession();
+  const guest = await openSession();
+  const { page } = guest;
+  const stream = await addStream(owner);
+  sender.start(stream.address);
+  await guest.visit(stream.guestPath);
+  await untilLoaded(page);
+  await markPlayer(page);
+  const { video } = await owner.send('GET', `/streams/${stream.id}`);
+
+  await test.step('the viewer goes back to the beginning', async () => {
+    await expectPlayer(page, 'enough to go back', (now) => now.time_s > BEHIND_S);
+    const moments = await noteMoments(page);
+    await page.keyboard.press('0');
+    await expect(async () => {
+      const all = await moments();
+      const jump = all.findIndex(({ time_s }) => time_s < 0.5);
+      expect(jump).toBeGreaterThanOrEqual(0);
+      expect(all.slice(jump).find(({ time_s }) => time_s > 0.5)).toMatchObject({ isSeeking: false, isAtEdge: false });
+    }).toPass();
+    await page.locator('media-controller').hover();
+    await guest.screenshot('stream-behind');
+  });
+
+  await test.step('the viewer returns to live', async () => {
+    // Otherwise, the player could catch up with a slow encoder before the click.
+    await pauseAt(page, 1);
+    const moments = await noteMoments(page);
+    const jump = async () => (await moments()).find(({ isSeeking }) => isSeeking);
+    await liveButton(page).click();
+    await expect.poll(jump).toBeDefined();
+    expect((await jump()).lead_s).toBeLessThan(LEAD_MAX_S);
+    await expect(liveButton(page)).toHaveAttribute('aria-pressed', 'true');
+  });
+
+  await test.step('the player continues when the sender returns', async () => {
+    const note = page.getByText('The signal is interrupted');
+    await sender.stop();
+    await expect(note).toBeVisible();
+    await guest.screenshot('stream-interrupted');
     sender.start(stream.address);
-    await guest.visit(stream.guestPath);
-    await untilLoaded(page);
-    await markPlayer(page);
-    const { video } = await owner.send('GET', `/streams/${stream.id}`);
+    await expect(note).toHaveCount(0);
+    await expectProgress(page, 2);
+    const lead_s = () => page.evaluate(() => window.triton.player.seekRange().end - window.triton.video.currentTime);
+    await expect.poll(lead_s).toBeLessThan(LEAD_MAX_S);
+    expect((await owner.send('GET', `/streams/${stream.id}`)).video).toBe(video);
+  });
 
-    await test.step('the viewer goes back to the beginning', async () => {
-      await expectPlayer(page, 'enough to go back', (now) => now.time_s > BEHIND_S);
-      const moments = await noteMoments(page);
-      await page.keyboard.press('0');
-      await expect(async () => {
-        const all = await moments();
-        const jump = all.findIndex(({ time_s }) => time_s < 0.5);
-        expect(jump).toBeGreaterThanOrEqual(0);
-        expect(all.slice(jump).find(({ time_s }) => time_s > 0.5)).toMatchObject({ isSeeking: false, isAtEdge: false });
-      }).toPass();
-      await page.locator('media-controller').hover();
-      await guest.screenshot('stream-behind');
-    });
+  await test.step('the viewer watches on through the end and the final encoding, without a new load', async () => {
+    await page.keyboard.press('0');
+    await expect(liveButton(page)).toHaveAttribute('aria-pressed', 'false');
+    await setSpeed(page, 0.1);
+    await owner.visit(`/v/${video}`);
+    const [lastManifest] = await Promise.all([page.waitForResponse(isLastManifest), endBroadcast(owner.page)]);
+    await expect(liveButton(page)).toHaveCount(0);
+    await owner.page.close();
+    await expectProgress(page, 0.1);
+    await owner.ready(video);
+    await page.waitForResponse(async (answer) => answer.url().includes('/stream-links/') && (await answer.json()).video.state === 'ready');
 
-    await test.step('the viewer returns to live', async () => {
-      // Otherwise, the player could catch up with a slow encoder before the click.
-      await pauseAt(page, 1);
-      const moments = await noteMoments(page);
-      const jump = async () => (await moments()).find(({ isSeeking }) => isSeeking);
-      await liveButton(page).click();
-      await expect.poll(jump).toBeDefined();
-      expect((await jump()).lead_s).toBeLessThan(LEAD_MAX_S);
-      await expect(liveButton(page)).toHaveAttribute('aria-pressed', 'true');
-    });
+    // The final video can be longer, because the server cuts off a live encoder that lags behind.
+    const length_s = Number(/mediaPresentationDuration="PT([\d.]+)S"/.exec(await lastManifest.text())[1]);
+    await expectPlayer(page, `a length of ${length_s} s`, (now) => Math.abs(now.duration_s - length_s) < 0.5);
+    await setSpeed(page, 1);
+    await page.keyboard.press('9');
+    await expect(videoOf(page)).toHaveJSProperty('ended', true);
+    expect((await playing(page)).isMarked, 'the video was loaded once').toBe(true);
+    await page.reload();
+    await expect(page.getByRole('button', { name: 'Watch the recording of' })).toBeVisible();
+    await guest.picture('stream-ended');
+  });
+});
 
-    await test.step('the player continues when the sender returns', async () => {
-      const note = page.getByText('The signal is interrupted');
-      await sender.stop();
-      await expect(note).toBeVisible();
-      await guest.screenshot('stream-interrupted');
-      sender.start(stream.address);
-      await expect(note).toHaveCount(0);
-      await expectProgress(page, 2);
-      const lead_s = () => page.evaluate(() => window.triton.player.seekRange().end - window.triton.video.currentTime);
-      await expect.poll(lead_s).toBeLessThan(LEAD_MAX_S);
-      expect((await owner.send('GET', `/streams/${stream.id}`)).video).toBe(video);
-    });
-
-    await test.step('the viewer watches on through the end and the final encoding, without a new load', async () => {
-      await page.keyboard.press('0');
-      await expect(liveButton(page)).toHaveAttribute('aria-pressed', 'false');
-      await setSpeed(page, 0.1);
-      await owner.visit(`/v/${video}`);
-      const [lastManifest] = await Promise.all([page.waitForResponse(isLastManifest), endBroadcast(owner.page)]);
-      await expect(liveButton(page)).toHaveCount(0);
-      await owner.page.close();
-      await expectProgress(page, 0.1);
-      await owner.ready(video);
-      await page.waitForResponse(
-        async (answer) => answer.url().includes('/stream-links/') && (await answer.json()).video.state === 'ready',
-      );
-
-      // The final video can be longer, because the server cuts off a live encoder that lags behind.
-      const length_s = Number(/mediaPresentationDuration="PT([\d.]+)S"/.exec(await lastManifest.text())[1]);
-      await expectPlayer(page, `a length of ${length_s} s`, (now) => Math.abs(now.duration_s - length_s) < 0.5);
-      await setSpeed(page, 1);
-      await page.keyboard.press('9');
-      await expect(videoOf(page)).toHaveJSProperty('ended', true);
-      expect((await playing(page)).isMarked, 'the video was loaded once').toBe(true);
-      await page.reload();
-      await expect(page.getByRole('button', { name: 'Watch the recording of' })).toBeVisible();
-      await guest.picture('stream-ended');
-    });
-  },
-);
-
-test('people broadcast from the browser, with and without a stream', { tag: '@release' }, async ({ sender, openSession }) => {
+test('people broadcast from the browser, with and without a stream', async ({ sender, openSession }) => {
   const owner = await openSession({ flags: [FAKE_DEVICES, ALLOW_DEVICES] });
   const guest = await openSession();
   const { page } = owner;

@@ -25,7 +25,7 @@ const test = base.extend({
   },
 });
 
-test('a cluster grows from one machine to three', { tag: '@release' }, async ({ installation, openCluster }) => {
+test('a cluster grows from one machine to three', async ({ installation, openCluster }) => {
   const cluster = await openCluster([A]);
   const { session, page } = cluster;
 
@@ -95,7 +95,7 @@ test('a cluster of three machines loses some of them', async ({ installation, op
   });
 });
 
-test('a fourth machine joins, dies, and is removed', { tag: '@release' }, async ({ installation, openCluster }) => {
+test('a fourth machine joins, dies, and is removed', async ({ installation, openCluster }) => {
   const cluster = await openCluster([A, B, C]);
   const { session, page } = cluster;
 
@@ -170,7 +170,7 @@ test('a fourth machine joins, dies, and is removed', { tag: '@release' }, async 
   });
 });
 
-test('two nodes turn out to be disks of one machine', { tag: '@release' }, async ({ installation, openCluster }) => {
+test('two nodes turn out to be disks of one machine', async ({ installation, openCluster }) => {
   const cluster = await openCluster([A, B, C, D, E]);
   const { session, page } = cluster;
 

@@ -34,7 +34,7 @@ const test = base.extend({
   },
 });
 
-test('a folder goes through a lost connection and a reload, and each clip arrives once', { tag: '@release' }, async ({ parent, write }) => {
+test('a folder goes through a lost connection and a reload, and each clip arrives once', async ({ parent, write }) => {
   test.setTimeout(5 * SENT.timeout);
   const { page, context } = parent;
   const good = [];

@@ -112,7 +112,7 @@ test('a selection of videos gets an audience, tags and a collection, with undo',
   });
 });
 
-test('one video is renamed, gets its dates, and is tried again after a failure', { tag: '@release' }, async ({ teacher }) => {
+test('one video is renamed, gets its dates, and is tried again after a failure', async ({ teacher }) => {
   const { page } = teacher;
   const [alps] = await storedVideos(teacher);
 

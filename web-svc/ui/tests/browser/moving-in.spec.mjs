@@ -86,7 +86,7 @@ const test = base.extend({
 
 const videosOf = async (person, id) => (await person.send('GET', `/collections/${id}/videos`)).items;
 
-test('25 lectures go from a folder to a class on a desktop', { tag: '@release' }, async ({ teacher, write, shareLectures }) => {
+test('25 lectures go from a folder to a class on a desktop', async ({ teacher, write, shareLectures }) => {
   const { page } = teacher;
   const folder = path.dirname(await write('Biology/notes.pdf', 'notes'));
   const start = async () => {
@@ -108,48 +108,44 @@ test('10 chosen files go to a class on a phone', async ({ teacher, shareLectures
   await shareLectures({ name: 'Physics', count: 10, viewport: WIDTHS.phone, start });
 });
 
-test(
-  'a dropped folder becomes a collection, takes more files, and says which are there already',
-  { tag: '@release' },
-  async ({ teacher, write }) => {
-    const { page } = teacher;
-    const first = await write('Trip/Day 1.mp4');
-    await write('Trip/Day 1.srt', 'no captions');
-    await teacher.visit('/upload');
-    await expect(button(page, 'Choose files')).toBeVisible();
-    await teacher.picture('upload-empty');
-    await dropFromDisk(teacher, path.dirname(first));
-    await page.getByText('1 caption file was not added.').click(CHECKED);
-    await expect(page.getByText('The captions Day 1.srt were not added.')).toBeVisible(CHECKED);
-    const id = (await page.getByRole('main').getByRole('link', { name: 'Trip' }).getAttribute('href')).split('/').pop();
+test('a dropped folder becomes a collection, takes more files, and says which are there already', async ({ teacher, write }) => {
+  const { page } = teacher;
+  const first = await write('Trip/Day 1.mp4');
+  await write('Trip/Day 1.srt', 'no captions');
+  await teacher.visit('/upload');
+  await expect(button(page, 'Choose files')).toBeVisible();
+  await teacher.picture('upload-empty');
+  await dropFromDisk(teacher, path.dirname(first));
+  await page.getByText('1 caption file was not added.').click(CHECKED);
+  await expect(page.getByText('The captions Day 1.srt were not added.')).toBeVisible(CHECKED);
+  const id = (await page.getByRole('main').getByRole('link', { name: 'Trip' }).getAttribute('href')).split('/').pop();
 
-    await test.step('the same file is skipped, and a copy can be sent and deleted', async () => {
-      await teacher.visit(`/upload?collection=${id}`);
-      await expect(page.getByText('In the collection Trip')).toBeVisible();
-      await chooseWith(button(page, 'Choose files'), [first, await write('Copy.mp4', await readFile(first))]);
-      await expect(page.getByText('Everything was there already')).toBeVisible();
-      await button(page.locator('li', { hasText: 'Copy.mp4 was there already.' }), 'Upload it anyway').click();
-      await expect(page.getByText('This file is already there.')).toBeVisible(CHECKED);
-      expect(await videosOf(teacher, id)).toMatchObject([
-        { title: 'Day 1', visibility: 'private' },
-        { title: 'Copy', visibility: 'private' },
-      ]);
-      await teacher.picture('upload-duplicate');
-      await teacher.audit('uploads into a collection');
-      await button(page, 'Delete this copy').click();
-      await expect(page.getByText('The copy is in the trash.')).toBeVisible();
-      expect(await videosOf(teacher, id)).toHaveLength(1);
-    });
+  await test.step('the same file is skipped, and a copy can be sent and deleted', async () => {
+    await teacher.visit(`/upload?collection=${id}`);
+    await expect(page.getByText('In the collection Trip')).toBeVisible();
+    await chooseWith(button(page, 'Choose files'), [first, await write('Copy.mp4', await readFile(first))]);
+    await expect(page.getByText('Everything was there already')).toBeVisible();
+    await button(page.locator('li', { hasText: 'Copy.mp4 was there already.' }), 'Upload it anyway').click();
+    await expect(page.getByText('This file is already there.')).toBeVisible(CHECKED);
+    expect(await videosOf(teacher, id)).toMatchObject([
+      { title: 'Day 1', visibility: 'private' },
+      { title: 'Copy', visibility: 'private' },
+    ]);
+    await teacher.picture('upload-duplicate');
+    await teacher.audit('uploads into a collection');
+    await button(page, 'Delete this copy').click();
+    await expect(page.getByText('The copy is in the trash.')).toBeVisible();
+    expect(await videosOf(teacher, id)).toHaveLength(1);
+  });
 
-    await test.step('a file that is dropped on the collection joins it', async () => {
-      await teacher.visit(`/c/${id}`);
-      await expect(page.getByRole('button', { name: 'Add', exact: true })).toBeVisible();
-      await dropFromDisk(teacher, await write('Day 2.mp4'));
-      await expect(page.getByRole('heading', { name: '1 video uploaded' })).toBeVisible(CHECKED);
-      expect(await videosOf(teacher, id)).toMatchObject([{ title: 'Day 1' }, { title: 'Day 2' }]);
-    });
-  },
-);
+  await test.step('a file that is dropped on the collection joins it', async () => {
+    await teacher.visit(`/c/${id}`);
+    await expect(page.getByRole('button', { name: 'Add', exact: true })).toBeVisible();
+    await dropFromDisk(teacher, await write('Day 2.mp4'));
+    await expect(page.getByRole('heading', { name: '1 video uploaded' })).toBeVisible(CHECKED);
+    expect(await videosOf(teacher, id)).toMatchObject([{ title: 'Day 1' }, { title: 'Day 2' }]);
+  });
+});
 
 test('pupils hand videos in', async ({ teacher, pupil, write }) => {
   const { page } = pupil;

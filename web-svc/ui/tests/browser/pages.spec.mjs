@@ -171,7 +171,7 @@ test('a video that was left before it arrived is not followed', async ({ session
   expect(followed).toEqual([]);
 });
 
-test('a server that is out of reach is named as the cause', { tag: '@release' }, async ({ session }) => {
+test('a server that is out of reach is named as the cause', async ({ session }) => {
   const { page } = session;
   const history = page.getByRole('heading', { level: 1, name: 'History' });
 

@@ -69,7 +69,7 @@ test('a recording in full size has its link at once, goes on at other pages, and
   await expect(button(page, 'Who can watch: Everyone. Change')).toBeVisible();
 });
 
-test('bytes from a short outage can be saved as a file, and are sent afterwards', { tag: '@release' }, async ({ session }) => {
+test('bytes from a short outage can be saved as a file, and are sent afterwards', async ({ session }) => {
   const { page, id } = await record(session, 'Screen');
   await page.route('**/api/**', (route) => route.abort());
   await expect(page.getByText('No connection')).toBeVisible();
@@ -87,57 +87,53 @@ test('bytes from a short outage can be saved as a file, and are sent afterwards'
   expect(beginsWith(await original(session, id), saved)).toBe(true);
 });
 
-test(
-  'the server ends a recording during a long outage, but not during a long pause',
-  { tag: '@release' },
-  async ({ installation, session }) => {
-    const paused = await record(session, 'Camera', 5);
-    await pauseAndSend(paused.page);
-    const offline = await record(session, 'Camera', 5);
-    await pauseAndSend(offline.page);
-    await offline.page.route('**/api/**', (route) => route.abort());
+test('the server ends a recording during a long outage, but not during a long pause', async ({ installation, session }) => {
+  const paused = await record(session, 'Camera', 5);
+  await pauseAndSend(paused.page);
+  const offline = await record(session, 'Camera', 5);
+  await pauseAndSend(offline.page);
+  await offline.page.route('**/api/**', (route) => route.abort());
 
-    await test.step('the time passes for both, and only the paused one is heard', async () => {
-      await expect(offline.page.getByText('No connection')).toBeVisible();
-      await installation.round(JANITOR);
-      await installation.pass(SILENCE_S / 2);
-      const heartbeat = await paused.page.waitForRequest((request) => request.method() === 'PATCH');
-      await heartbeat.response();
-      await installation.pass(SILENCE_S / 2);
-      await installation.round(JANITOR);
-    });
+  await test.step('the time passes for both, and only the paused one is heard', async () => {
+    await expect(offline.page.getByText('No connection')).toBeVisible();
+    await installation.round(JANITOR);
+    await installation.pass(SILENCE_S / 2);
+    const heartbeat = await paused.page.waitForRequest((request) => request.method() === 'PATCH');
+    await heartbeat.response();
+    await installation.pass(SILENCE_S / 2);
+    await installation.round(JANITOR);
+  });
 
-    await test.step('after the outage, the beginning is a video until the whole recording has a new link', async () => {
-      const { page, id } = offline;
-      const beginning = await checkedVideo(session, id);
-      const firstBytes = await original(session, id);
-      await page.unrouteAll();
-      await expect(page.getByText('The recording has a new link')).toBeVisible();
-      await expect.poll(() => shownId(page)).not.toBe(id);
-      await button(page, 'Continue').click();
-      await recordMore(page);
-      const whole = await checkedVideo(session, await stop(page));
-      await page.close();
-      expect(whole.duration_ms).toBeGreaterThan(beginning.duration_ms);
-      expect(beginsWith(await original(session, whole.id), firstBytes)).toBe(true);
-      const trash = await session.send('GET', '/videos?deleted=true');
-      expect(trash.items.map((video) => video.id)).toEqual([id]);
-    });
+  await test.step('after the outage, the beginning is a video until the whole recording has a new link', async () => {
+    const { page, id } = offline;
+    const beginning = await checkedVideo(session, id);
+    const firstBytes = await original(session, id);
+    await page.unrouteAll();
+    await expect(page.getByText('The recording has a new link')).toBeVisible();
+    await expect.poll(() => shownId(page)).not.toBe(id);
+    await button(page, 'Continue').click();
+    await recordMore(page);
+    const whole = await checkedVideo(session, await stop(page));
+    await page.close();
+    expect(whole.duration_ms).toBeGreaterThan(beginning.duration_ms);
+    expect(beginsWith(await original(session, whole.id), firstBytes)).toBe(true);
+    const trash = await session.send('GET', '/videos?deleted=true');
+    expect(trash.items.map((video) => video.id)).toEqual([id]);
+  });
 
-    await test.step('the pause has ended nothing, and is not in the video', async () => {
-      const { page, id } = paused;
-      expect((await getVideo(session, id)).state).toBe('uploading');
-      await button(page, 'Continue').click();
-      await recordMore(page);
-      await button(page, 'Pause').click();
-      const recorded_s = await elapsed(page);
-      expect(await stop(page)).toBe(id);
-      const { duration_ms } = await expectWhole(session, page, id);
-      // The pause has lasted for more than one heartbeat.
-      expect(duration_ms / 1000).toBeLessThan(recorded_s + HEARTBEAT_S / 2);
-    });
-  },
-);
+  await test.step('the pause has ended nothing, and is not in the video', async () => {
+    const { page, id } = paused;
+    expect((await getVideo(session, id)).state).toBe('uploading');
+    await button(page, 'Continue').click();
+    await recordMore(page);
+    await button(page, 'Pause').click();
+    const recorded_s = await elapsed(page);
+    expect(await stop(page)).toBe(id);
+    const { duration_ms } = await expectWhole(session, page, id);
+    // The pause has lasted for more than one heartbeat.
+    expect(duration_ms / 1000).toBeLessThan(recorded_s + HEARTBEAT_S / 2);
+  });
+});
 
 test('the recording of a killed tab becomes a video that lacks at most the last three seconds', async ({ installation, openSession }) => {
   await installation.startWeb();
@@ -161,7 +157,7 @@ test('the recording of a killed tab becomes a video that lacks at most the last 
   await untilLoaded(session.page);
 });
 
-test('a recording also ends without Stop', { tag: '@release' }, async ({ session }) => {
+test('a recording also ends without Stop', async ({ session }) => {
   await test.step('discarding asks first, and deletes the video', async () => {
     const { page } = session;
     await shrinkDevices(page, 5);

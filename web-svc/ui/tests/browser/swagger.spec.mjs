@@ -83,19 +83,15 @@ test('a newcomer without an account finds requests, and takes the first steps', 
   });
 });
 
-test(
-  'a person signs in and plays a private upload, which gets no invented details',
-  { tag: '@release' },
-  async ({ installation, openSession, request }) => {
-    await installation.startWeb();
-    await expect(await request.post(`${installation.url}/api/v1/setup`, { data: ADMIN })).toBeOK();
-    const page = await openDocs(openSession, installation.url);
-    await execute(page, 'accounts-signIn', { json: ADMIN }, 200);
-    await page.locator('#operations-tag-accounts button').click();
-    await execute(page, 'site-editSite', { json: { default_visibility: 'private' } }, 200);
-    expect(await takeFirstSteps(page)).toMatchObject({ title: 'short', description: '', visibility: 'private' });
-  },
-);
+test('a person signs in and plays a private upload, which gets no invented details', async ({ installation, openSession, request }) => {
+  await installation.startWeb();
+  await expect(await request.post(`${installation.url}/api/v1/setup`, { data: ADMIN })).toBeOK();
+  const page = await openDocs(openSession, installation.url);
+  await execute(page, 'accounts-signIn', { json: ADMIN }, 200);
+  await page.locator('#operations-tag-accounts button').click();
+  await execute(page, 'site-editSite', { json: { default_visibility: 'private' } }, 200);
+  expect(await takeFirstSteps(page)).toMatchObject({ title: 'short', description: '', visibility: 'private' });
+});
 
 test('an operator writes and reads a blob on a node that demands signatures', async ({ installation, openSession }) => {
   installation.variables.TRITON_CLUSTER_SECRET = SECRET;

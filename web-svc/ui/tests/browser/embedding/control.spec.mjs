@@ -18,8 +18,7 @@ const GUIDE = path.join(import.meta.dirname, '../../../../../docs/use/embedding.
 const PUBLIC = { title: 'The water cycle', visibility: 'public' };
 
 for (const [name, open] of Object.entries({ Chromium: openChromium, Firefox: openFirefox })) {
-  const tag = name === 'Firefox' ? '@release' : [];
-  test(`the example of the manual controls a video in ${name}`, { tag }, async ({ installation, website }) => {
+  test(`the example of the manual controls a video in ${name}`, async ({ installation, website }) => {
     if (name === 'Firefox' && !existsSync(FIREFOX)) await cannotTest(`Player.js in Firefox, because ${FIREFOX} is missing`);
     const id = await installation.startWithVideo(PUBLIC, '--embed-origins', website.unrelatedOrigin);
     const [, example] = /```html\n(.*?)```/s.exec(await readFile(GUIDE, 'utf8'));
@@ -49,7 +48,7 @@ for (const [name, open] of Object.entries({ Chromium: openChromium, Firefox: ope
   });
 }
 
-test('an excerpt repeats as one view, and ends without the loop', { tag: '@release' }, async ({ installation, openSession, website }) => {
+test('an excerpt repeats as one view, and ends without the loop', async ({ installation, openSession, website }) => {
   const id = await installation.startWithVideo(PUBLIC);
   const session = await openSession();
   const reports = [];
@@ -79,7 +78,7 @@ test('an excerpt repeats as one view, and ends without the loop', { tag: '@relea
   });
 });
 
-test('a collection repeats its list, and keeps the sound', { tag: '@release' }, async ({ installation, openSession, website }) => {
+test('a collection repeats its list, and keeps the sound', async ({ installation, openSession, website }) => {
   const ids = await installation.startWithShortVideos([PUBLIC, PUBLIC]);
   const session = await openSession();
   const { id } = await session.send('POST', '/collections', PUBLIC);
@@ -98,7 +97,7 @@ test('a collection repeats its list, and keeps the sound', { tag: '@release' }, 
   expect([await website.get('getMuted'), await website.get('getVolume')]).toEqual([true, 30]);
 });
 
-test('a growing video and a broadcast take commands', { tag: '@release' }, async ({ installation, openSession, website }) => {
+test('a growing video and a broadcast take commands', async ({ installation, openSession, website }) => {
   installation.variables.TRITON_RTMP_LISTEN = '127.0.0.1:0';
   const encoder = await startWithHeldEncoder(installation);
   const session = await openSession();
@@ -128,7 +127,7 @@ test('a growing video and a broadcast take commands', { tag: '@release' }, async
   }
 });
 
-test('only embeds load the code for Player.js', { tag: '@release' }, async ({ installation, openSession }) => {
+test('only embeds load the code for Player.js', async ({ installation, openSession }) => {
   const id = await installation.startWithVideo(PUBLIC);
   const session = await openSession();
   const loadsCode = async (folder) => {

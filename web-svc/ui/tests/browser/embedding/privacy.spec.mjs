@@ -39,7 +39,7 @@ test('a website loses a video that becomes private, although its viewer keeps it
 });
 
 for (const site of ['with', 'without']) {
-  test(`restricted videos stay secret on a site ${site} accounts`, { tag: '@release' }, async ({ installation, openSession, website }) => {
+  test(`restricted videos stay secret on a site ${site} accounts`, async ({ installation, openSession, website }) => {
     const tomorrow = new Date(Date.now() + 86_400_000).toISOString();
     const details = ['public', 'private', 'private', 'internal'].map((visibility) => ({ visibility }));
     details.push({ visibility: 'public', available_from: tomorrow });
