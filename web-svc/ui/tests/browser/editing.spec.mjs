@@ -7,8 +7,9 @@ import { ENCODING_MS } from './support/installation.mjs';
 import { pickAction } from './support/playback.mjs';
 import { holdPatches } from './support/upload-steps.mjs';
 
-/** Ten stripes, one for each bit of the frame's number. */
-const NUMBERS = "color=size=160x90:rate=25,geq=lum='16+219*mod(floor(N/pow(2,floor(X/16))),2)':cb=128:cr=128";
+/** Ten stripes, one for each bit of the frame's number. `geq` is slow, so it draws only two rows. */
+const STRIPES = "color=size=160x2:rate=25,geq=lum='16+219*mod(floor(N/pow(2,floor(X/16))),2)':cb=128:cr=128";
+const NUMBERS = `${STRIPES},scale=160:90:flags=neighbor,setsar=1`;
 const FRAME_MS = 40;
 const SOUND = "aevalsrc='between(t,2,10)*(0.3+0.2*sin(5*t))*sin(2000*t)'";
 const CAPTIONS = `WEBVTT
