@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import { defineConfig } from '@playwright/test';
-import { FLAGS, LIGHT_CHROMIUM } from './tests/browser/support/chromium.mjs';
+import { LIGHT_CHROMIUM, SHARED_FLAGS } from './tests/browser/support/chromium.mjs';
 import { PATIENCE_MS, WIDTHS } from './tests/browser/support/session.mjs';
 
 const OUTPUT = path.join(import.meta.dirname, '../../test-output');
@@ -20,7 +20,7 @@ export default defineConfig({
   timeout: 5 * PATIENCE_MS,
   expect: { timeout: PATIENCE_MS, toPass: { timeout: PATIENCE_MS, intervals: [100, 200] } },
   use: {
-    launchOptions: { executablePath: LIGHT_CHROMIUM, args: FLAGS },
+    launchOptions: { executablePath: LIGHT_CHROMIUM, args: SHARED_FLAGS },
     actionTimeout: PATIENCE_MS,
     navigationTimeout: PATIENCE_MS,
     viewport: WIDTHS.desktop,

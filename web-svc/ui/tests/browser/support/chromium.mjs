@@ -36,3 +36,6 @@ export const FLAGS = [
   '--disable-sync',
   `--disable-features=${[...COSTLY_FEATURES, ...PLAYWRIGHT_FEATURES]}`,
 ];
+
+/** For the browser that most tests share. With `RenderDocument`, each load of a page would build a new frame and a new compositor. */
+export const SHARED_FLAGS = FLAGS.with(-1, `${FLAGS.at(-1)},RenderDocument`);
