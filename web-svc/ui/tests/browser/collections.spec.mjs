@@ -2,7 +2,7 @@
 
 import { button, heading, passwordField, readClipboard, visitOtherWebsite } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
-import { ADMIN, WIDTHS } from './support/session.mjs';
+import { ADA, ADMIN, WIDTHS } from './support/session.mjs';
 
 const CLIPS = [
   { title: 'Clip 1', recorded_at: '2025-07-10T11:00:00Z', tags: ['Beach'] },
@@ -11,14 +11,12 @@ const CLIPS = [
   { title: 'Clip 4', recorded_at: '2025-08-16T11:00:00Z' },
 ];
 const TITLES = CLIPS.map(({ title }) => title);
-const PUPIL = { name: 'ada', password: 'a long password of ada' };
 
 const test = base.extend({
   /** The administrator, and the ids of her private clips. */
   library: async ({ installation, openSession }, use) => {
-    const clips = await installation.startWithShortVideos(CLIPS);
-    const owner = await openSession();
-    await owner.setUp();
+    const clips = await installation.withAccounts(ADMIN, { ...ADA, groups: ['Biology 101'] }).startWithShortVideos(CLIPS);
+    const owner = await openSession({ as: ADMIN });
     await owner.send('PATCH', '/videos', { ids: clips, set: { owner: ADMIN.name, visibility: 'private' } });
     await use({ owner, clips });
   },
@@ -125,7 +123,6 @@ test('three clicks share a collection with a class, whose pupils watch it in a r
   openSession,
 }) => {
   const { page } = owner;
-  await owner.send('POST', '/users', { ...PUPIL, role: 'viewer', groups: ['Biology 101'] });
 
   await test.step('the owner shares and pins it', async () => {
     await owner.visit(`/c/${id}`);
@@ -166,11 +163,10 @@ test('three clicks share a collection with a class, whose pupils watch it in a r
     await expect(headings).toHaveText(['Clip 3']);
   });
 
-  const pupil = await openSession();
+  const pupil = await openSession({ as: ADA });
   const resume = pupil.page.getByRole('link', { name: 'Continue: Clip 3' });
 
   await test.step('the collection continues after the video that a pupil has finished', async () => {
-    await pupil.signIn(PUPIL);
     await stopAutoplay(pupil.page);
     await pupil.visit('/');
     await pupil.page.getByRole('link', { name: 'Clip 2' }).click();

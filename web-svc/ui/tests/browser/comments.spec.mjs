@@ -2,40 +2,40 @@
 
 import { test as base, expect } from './support/fixtures.mjs';
 import { untilLoaded } from './support/playback.mjs';
-import { WIDTHS } from './support/session.mjs';
+import { ADA, ADMIN, BEN, WIDTHS } from './support/session.mjs';
 
-const PASSWORD = 'a long password of a pupil';
+const PUPILS = [
+  { ...ADA, display_name: 'Ada', groups: ['7b'] },
+  { ...BEN, display_name: 'Ben', groups: ['7c'] },
+];
 const MOMENT_S = 12;
 
 const test = base.extend({
-  /** A video of class 7b, on which its teacher has allowed comments. Class 7c borrows it. */
+  /** A video of class 7b, which does not allow comments yet. Class 7c borrows it. */
   lesson: async ({ installation, openSession }, use) => {
-    const video = await installation.startWithVideo({ title: 'Mitosis' });
-    const teacher = await openSession();
-    await teacher.setUp();
+    const video = await installation.withAccounts(ADMIN, ...PUPILS).startWithVideo({ title: 'Mitosis' });
+    const teacher = await openSession({ as: ADMIN });
     const addCourse = (group) => teacher.send('POST', '/collections', { title: `Biology ${group}`, shared_with: { groups: [group] } });
     await teacher.send('PATCH', `/videos/${video}`, { visibility: 'private', collection: (await addCourse('7b')).id });
     await teacher.send('POST', `/collections/${(await addCourse('7c')).id}/videos`, { ids: [video], lend: true });
-    await teacher.visit(`/v/${video}`);
-    await teacher.page.getByRole('button', { name: 'Allow on this video' }).click();
-    await expect(teacher.page.getByRole('textbox', { name: 'Ask a question' })).toBeVisible();
-
-    async function openAsPupil(name, group) {
-      const account = { name: name.toLowerCase(), password: PASSWORD };
-      await teacher.send('POST', '/users', { ...account, display_name: name, role: 'viewer', groups: [group] });
-      const pupil = await openSession();
-      await pupil.signIn(account);
-      return pupil;
-    }
-    await use({ video, teacher, openAsPupil });
+    await use({ video, teacher });
   },
 });
 
 const commentsOf = ({ page }) => page.getByRole('region', { name: 'Comments' });
+const allowComments = (teacher, video) => teacher.send('PATCH', `/videos/${video}`, { allow_comments: true });
+
+async function allowCommentsOnPage(teacher, video) {
+  await teacher.visit(`/v/${video}`);
+  await teacher.page.getByRole('button', { name: 'Allow on this video' }).click();
+  await expect(teacher.page.getByRole('textbox', { name: 'Ask a question' })).toBeVisible();
+}
 
 for (const [device, viewport] of Object.entries(WIDTHS)) {
-  test(`a question at a moment gets its answer on the ${device}`, async ({ lesson: { video, teacher, openAsPupil } }) => {
-    const pupil = await openAsPupil('Ada', '7b');
+  test(`a question at a moment gets its answer on the ${device}`, async ({ lesson: { video, teacher }, openSession }) => {
+    // This step comes before the change of the width, so one device is enough.
+    await (device === 'phone' ? allowCommentsOnPage : allowComments)(teacher, video);
+    const pupil = await openSession({ as: ADA });
     await Promise.all([pupil, teacher].map(({ page }) => page.setViewportSize(viewport)));
     const question = 'Why <b>two</b> cells?';
     const answer = 'Look at 0:05.';
@@ -82,10 +82,11 @@ for (const [device, viewport] of Object.entries(WIDTHS)) {
   });
 }
 
-test('the other class has an empty discussion of its own', async ({ lesson: { video, openAsPupil } }) => {
-  const ada = await openAsPupil('Ada', '7b');
+test('the other class has an empty discussion of its own', async ({ lesson: { video, teacher }, openSession }) => {
+  await allowComments(teacher, video);
+  const ada = await openSession({ as: ADA });
   await ada.send('POST', `/videos/${video}/comments`, { text: 'Why two cells?', at_ms: MOMENT_S * 1000 });
-  const ben = await openAsPupil('Ben', '7c');
+  const ben = await openSession({ as: BEN });
   await ben.visit(`/v/${video}`);
   await expect(commentsOf(ben).getByText('in Biology 7c')).toBeVisible();
   await expect(commentsOf(ben).getByRole('listitem')).toHaveCount(0);

@@ -6,26 +6,23 @@ import { button, heading } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
 import { prepared } from './support/installation.mjs';
 import { expectStart } from './support/playback.mjs';
-import { ADMIN, WIDTHS } from './support/session.mjs';
+import { ADA, ADMIN, WIDTHS } from './support/session.mjs';
 
-const ADA = { name: 'ada', display_name: 'Ada Lovelace', password: 'a long password of ada', groups: ['7b'] };
+const PUPIL = { ...ADA, display_name: 'Ada Lovelace', groups: ['7b'] };
 const BEN = { name: 'ben', display_name: 'Ben Okri', groups: ['7b'] };
 
 const test = base.extend({
   /** A teacher with the collection of a class, which has two lessons. */
   course: async ({ installation, openSession }, use) => {
-    const lessons = await installation.startWithShortVideos([{ title: 'Cells' }, { title: 'Mitosis' }]);
-    const teacher = await openSession();
-    await teacher.setUp();
-    for (const pupil of [ADA, BEN]) await teacher.send('POST', '/users', pupil);
+    const lessons = await installation.withAccounts(ADMIN, PUPIL).startWithShortVideos([{ title: 'Cells' }, { title: 'Mitosis' }]);
+    const teacher = await openSession({ as: ADMIN });
+    await teacher.send('POST', '/users', BEN);
     const { id } = await teacher.send('POST', '/collections', { title: 'Biology', shared_with: { groups: ['7b'] } });
     await teacher.send('PATCH', '/videos', { ids: lessons, set: { owner: ADMIN.name, visibility: 'private', collection: id } });
     await use({ teacher, page: teacher.page, id, lessons });
   },
   ada: async ({ course, openSession }, use) => {
-    const ada = await openSession({ origin: course.teacher.base });
-    await ada.signIn(ADA);
-    await use(ada);
+    await use(await openSession({ as: ADA, origin: course.teacher.base }));
   },
 });
 

@@ -3,12 +3,12 @@
 import { expect, test } from './support/fixtures.mjs';
 import { activate, press, tabTo } from './support/keyboard-steps.mjs';
 import { playFrom, untilLoaded } from './support/playback.mjs';
+import { ADMIN } from './support/session.mjs';
 
 test('an administrator sees how well videos play', async ({ installation, openSession }) => {
-  const id = await installation.startWithVideo({ title: 'Mitosis', visibility: 'public' });
-  const admin = await openSession();
+  const id = await installation.withAccounts(ADMIN).startWithVideo({ title: 'Mitosis', visibility: 'public' });
+  const admin = await openSession({ as: ADMIN });
   const { page } = admin;
-  await admin.setUp();
   await shortenReportInterval(page);
   const reportWith = async (holds) => {
     const answer = await page.waitForResponse((one) => one.url().endsWith('/media/experience') && holds(one.request().postDataJSON()));

@@ -5,9 +5,8 @@ import { button, excuseRequests, heading } from './support/everyday-steps.mjs';
 import { expect, test } from './support/fixtures.mjs';
 import { LearningPlatform } from './support/learning-platform.mjs';
 import { ALLOW_DEVICES, FAKE_DEVICES, shownId, shrinkDevices } from './support/recording-steps.mjs';
-import { ADMIN, WIDTHS } from './support/session.mjs';
+import { ADA, ADMIN, WIDTHS } from './support/session.mjs';
 
-const ADA = { name: 'ada', password: ADMIN.password };
 const QUESTION = 'We <b>cannot</b> hear you!';
 /** Playwright can lose a frame that moves between two processes. */
 const ONE_PROCESS = '--disable-site-isolation-trials';
@@ -17,15 +16,12 @@ const captionsSwitch = (page) => page.getByRole('switch', { name: 'Live captions
 const questionsOf = (page) => page.getByRole('region', { name: 'Questions' });
 
 test('a teacher is live for a class in 2 clicks, and answers a question beside the preview', async ({ installation, openSession }) => {
-  await installation.startWeb();
-  const teacher = await openSession({ flags: [FAKE_DEVICES, ALLOW_DEVICES] });
-  const pupil = await openSession();
+  await installation.withAccounts(ADMIN, { ...ADA, groups: ['7b'] }).startWeb();
+  const teacher = await openSession({ as: ADMIN, flags: [FAKE_DEVICES, ALLOW_DEVICES] });
+  const pupil = await openSession({ as: ADA });
   await shrinkDevices(teacher.page, 10);
-  await teacher.setUp();
   await teacher.send('PATCH', '/site', { default_visibility: 'public' });
-  await teacher.send('POST', '/users', { ...ADA, role: 'viewer', groups: ['7b'] });
   const { id } = await teacher.send('POST', '/collections', { title: 'Biology', shared_with: { users: [], groups: ['7b'] } });
-  await pupil.signIn(ADA);
 
   for (const [device, viewport] of Object.entries(WIDTHS)) {
     await teacher.page.setViewportSize(viewport);
@@ -82,14 +78,13 @@ test('a teacher is live for a class in 2 clicks, and answers a question beside t
 });
 
 test('an instructor goes live from a learning platform, in a window', async ({ installation, openSession }) => {
-  await installation.startWeb();
-  const session = await openSession({ flags: [FAKE_DEVICES, ALLOW_DEVICES, ONE_PROCESS] });
+  await installation.withAccounts(ADMIN).startWeb();
+  const session = await openSession({ as: ADMIN, flags: [FAKE_DEVICES, ALLOW_DEVICES, ONE_PROCESS] });
   const { page } = session;
   const platform = await LearningPlatform.start(installation.url);
   const { url } = platform;
   try {
     await shrinkDevices(session.context, 10);
-    await session.setUp();
     const addresses = { issuer: url, auth_url: `${url}/auth`, token_url: `${url}/token`, jwks_url: `${url}/keys` };
     await session.send('POST', '/lti/platforms', { name: 'Campus', client_id: 'tube', deployment_ids: ['1'], ...addresses });
     await session.context.clearCookies();

@@ -16,9 +16,8 @@ const BACK = 'Shift+Tab';
 const test = base.extend({
   /** A collection with three videos, on which comments are allowed. */
   course: async ({ installation, openSession }, use) => {
-    const videos = await installation.startWithShortVideos(TITLES.map((title) => ({ title })));
-    const teacher = await openSession();
-    await teacher.setUp();
+    const videos = await installation.withAccounts(ADMIN).startWithShortVideos(TITLES.map((title) => ({ title })));
+    const teacher = await openSession({ as: ADMIN });
     await teacher.send('PATCH', '/videos', { ids: videos, set: { owner: ADMIN.name, visibility: 'private' } });
     const { id } = await teacher.send('POST', '/collections', { title: 'Biology' });
     await teacher.send('PATCH', `/collections/${id}`, { allow_comments: true });

@@ -6,18 +6,16 @@ import { test as base, expect } from './support/fixtures.mjs';
 import { prepared } from './support/installation.mjs';
 import { activate, press, tabTo } from './support/keyboard-steps.mjs';
 import { playFrom, untilLoaded } from './support/playback.mjs';
-import { ADMIN } from './support/session.mjs';
+import { ADA, ADMIN } from './support/session.mjs';
 import { chooseWith } from './support/upload-steps.mjs';
 
-const ADA = { name: 'ada', display_name: 'Ada Lovelace', password: 'a long password of ada' };
+const LEARNER = { ...ADA, display_name: 'Ada Lovelace' };
 const PHONE = { width: 390, height: 780 };
 
 const test = base.extend({
   course: async ({ installation, openSession }, use) => {
-    const lessons = await installation.startWithShortVideos([{ title: 'Ladders' }, { title: 'Fire' }]);
-    const trainer = await openSession();
-    await trainer.setUp();
-    await trainer.send('POST', '/users', ADA);
+    const lessons = await installation.withAccounts(ADMIN, LEARNER).startWithShortVideos([{ title: 'Ladders' }, { title: 'Fire' }]);
+    const trainer = await openSession({ as: ADMIN });
     const { id } = await trainer.send('POST', '/collections', { title: 'Safety', shared_with: { users: [ADA.name] } });
     await trainer.send('PATCH', '/videos', { ids: lessons, set: { owner: ADMIN.name, visibility: 'private', collection: id } });
     await trainer.send('PATCH', `/collections/${id}`, { takes_attendance: true, due_at: '2199-01-15T12:00:00Z' });
@@ -33,9 +31,8 @@ async function picture(session, name) {
 
 test('a learner finishes a course on her phone, and watches a new file again', async ({ course, installation, openSession }) => {
   const { trainer, id, lessons } = course;
-  const ada = await openSession();
+  const ada = await openSession({ as: ADA });
   const { page } = ada;
-  await ada.signIn(ADA);
   await preventAutoplay(ada);
   const { duration_ms } = await ada.send('GET', `/videos/${lessons[0]}`);
   const card = (video) => page.locator(`[data-video="${video}"]`);
@@ -102,7 +99,7 @@ test('a learner finishes a course on her phone, and watches a new file again', a
     await expect(trainer.page.getByText('Version 2')).toBeVisible();
     await installation.round('commit statistics');
     await trainer.visit(`/c/${id}?tab=people`);
-    await trainer.page.getByText(ADA.display_name).tap();
+    await trainer.page.getByText(LEARNER.display_name).tap();
     await expect(trainer.page.getByRole('table')).toContainText(/Finished version 1, must watch version 2.*1 of 2/s);
     await picture(trainer, 'versions');
     await page.reload();

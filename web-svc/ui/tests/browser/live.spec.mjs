@@ -7,6 +7,7 @@ import { test as base, expect } from './support/fixtures.mjs';
 import { expectPlayer, expectProgress, markPlayer, pauseAt, playing, setSpeed, untilLoaded } from './support/playback.mjs';
 import { ALLOW_DEVICES, FAKE_DEVICES, preview, shownId, shrinkDevices } from './support/recording-steps.mjs';
 import { Sender } from './support/sender.mjs';
+import { ADMIN } from './support/session.mjs';
 
 const HLS_JS = createRequire(import.meta.url).resolve('hls.js/dist/hls.light.min.js');
 /** The player joins 1.8 s before the end of the last segment. Stalls, as on a slow machine, add up to 4 s. */
@@ -17,7 +18,7 @@ const BEHIND_S = 10;
 const test = base.extend({
   /** Starts the server with a port for encoders, and gives an encoder that does not send yet. */
   sender: async ({ installation }, use) => {
-    await installation.startWeb('--rtmp-listen', '127.0.0.1:0');
+    await installation.withAccounts(ADMIN).startWeb('--rtmp-listen', '127.0.0.1:0');
     const sender = new Sender({ size: '320x180', fps: 10 });
     await use(sender);
     await sender.stop();
@@ -28,10 +29,9 @@ const liveButton = (page) => page.locator('media-controller').getByRole('button'
 const videoOf = (page) => page.locator('media-controller video');
 
 test('the broadcast of a new stream starts by itself for a guest who waits', async ({ sender, openSession }) => {
-  const owner = await openSession();
+  const owner = await openSession({ as: ADMIN });
   const guest = await openSession();
   const { page } = owner;
-  await owner.setUp();
 
   const stream = await test.step('a new stream shows its key once', async () => {
     await owner.visit('/streams');
@@ -125,7 +125,7 @@ test('the broadcast of a new stream starts by itself for a guest who waits', asy
 });
 
 test('a viewer goes back, returns to live, and watches through an interruption and the end', async ({ sender, openSession }) => {
-  const owner = await openSession();
+  const owner = await openSession({ as: ADMIN });
   const guest = await openSession();
   const { page } = guest;
   const stream = await addStream(owner);
@@ -199,7 +199,7 @@ test('a viewer goes back, returns to live, and watches through an interruption a
 });
 
 test('people broadcast from the browser, with and without a stream', async ({ sender, openSession }) => {
-  const owner = await openSession({ flags: [FAKE_DEVICES, ALLOW_DEVICES] });
+  const owner = await openSession({ as: ADMIN, flags: [FAKE_DEVICES, ALLOW_DEVICES] });
   const guest = await openSession();
   const { page } = owner;
   const stream = await addStream(owner);
@@ -243,9 +243,8 @@ test('people broadcast from the browser, with and without a stream', async ({ se
   });
 });
 
-/** Makes this person the administrator, and gives her a stream with a guest link. */
+/** Gives this person a stream with a guest link. */
 async function addStream(owner) {
-  await owner.setUp();
   const { id, rtmp_url, key } = await owner.send('POST', '/streams', { title: 'Assembly hall' });
   const link = await owner.send('POST', `/streams/${id}/links`, { all_broadcasts: true });
   return { id, address: `${rtmp_url}/${key}`, guestPath: new URL(link.url).pathname };

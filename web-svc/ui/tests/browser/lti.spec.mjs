@@ -20,10 +20,9 @@ const ONE_PROCESS = '--disable-site-isolation-trials';
 const test = base.extend({
   /** A private video of the administrator, and a platform that is not connected yet. `launch` returns the frame of the tool. */
   campus: async ({ installation, openSession }, use) => {
-    const video = await installation.startWithVideo({ title: 'Mitosis', visibility: 'private' });
-    const session = await openSession({ flags: [...BLOCKING, ONE_PROCESS] });
+    const video = await installation.withAccounts(ADMIN).startWithVideo({ title: 'Mitosis', visibility: 'private' });
+    const session = await openSession({ as: ADMIN, flags: [...BLOCKING, ONE_PROCESS] });
     const { page } = session;
-    await session.setUp();
     await session.send('PUT', `/videos/${video}/captions/en`, `WEBVTT\n\n00:00.000 --> 00:20.000\n${CAPTION}\n`);
     await session.send('PATCH', `/videos/${video}`, { allow_comments: true, owner: ADMIN.name });
     const platform = await LearningPlatform.start(installation.url);

@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { button, heading, holdUndo, passwordField } from './support/everyday-steps.mjs';
 import { expect, test } from './support/fixtures.mjs';
-import { ADMIN, WIDTHS } from './support/session.mjs';
+import { ADA, ADMIN, WIDTHS } from './support/session.mjs';
 
 const PASSWORD = 'a long password of a pupil';
 
@@ -200,11 +200,11 @@ test('groups and roles change for a selection, and removing a person asks for a 
   });
 });
 
-test('a teacher leads a class: an invitation, a password link, and a pupil who leaves', async ({ admin, openSession }) => {
-  const lena = { name: 'lena', password: PASSWORD };
-  await admin.send('POST', '/users', { ...lena, display_name: 'Lena Vogt', role: 'creator' });
+test('a teacher leads a class: an invitation, a password link, and a pupil who leaves', async ({ installation, openSession }) => {
+  await installation.withAccounts(ADMIN, { ...ADA, display_name: 'Ada Vogt', role: 'creator' }).startWeb();
+  const admin = await openSession({ as: ADMIN });
   await admin.send('POST', '/users', { name: 'noah', display_name: 'Noah Kaya', password: PASSWORD, groups: ['5c'] });
-  const teacher = await openSession();
+  const teacher = await openSession({ as: ADA });
   const { page } = teacher;
 
   await test.step('the administrator names the leader', async () => {
@@ -213,14 +213,13 @@ test('a teacher leads a class: an invitation, a password link, and a pupil who l
     await button(admin.page, 'Groups').click();
     await button(dialog, 'Leaders of 5c').click();
     await expect(dialog.getByText('Such a link opens the account')).toBeVisible();
-    await dialog.getByLabel('Lena Vogt').check();
+    await dialog.getByLabel('Ada Vogt').check();
     await admin.audit('people-leaders');
     await button(dialog, 'Save').click();
-    await expect(dialog.getByText('Led by Lena Vogt')).toBeVisible();
+    await expect(dialog.getByText('Led by Ada Vogt')).toBeVisible();
   });
 
   await test.step('the teacher invites pupils', async () => {
-    await teacher.signIn(lena);
     await teacher.visit('/');
     await page.getByRole('link', { name: 'My classes' }).click();
     await button(page, 'Invite people').click();
@@ -234,7 +233,7 @@ test('a teacher leads a class: an invitation, a password link, and a pupil who l
   await test.step('a password link names the teacher', async () => {
     await pickForPerson(page, 'Noah Kaya', 'Password link');
     await page.goto(await page.getByRole('textbox', { name: 'Password link' }).inputValue());
-    await expect(page.getByText('Lena Vogt made this link for you.')).toBeVisible();
+    await expect(page.getByText('Ada Vogt made this link for you.')).toBeVisible();
   });
 
   await test.step('the teacher takes a pupil out', async () => {

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { button, heading } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
 import { activate } from './support/keyboard-steps.mjs';
-import { PATIENCE_MS, WIDTHS } from './support/session.mjs';
+import { ADMIN, PATIENCE_MS, WIDTHS } from './support/session.mjs';
 import { chooseWith, holdPatches, paddedClip, UPLOAD_ADDRESS } from './support/upload-steps.mjs';
 
 /** More than the page announces to the server at once. */
@@ -15,9 +15,8 @@ const SENT = { timeout: PATIENCE_MS + CLIPS * 1000 };
 
 const test = base.extend({
   parent: async ({ installation, openSession }, use) => {
-    await installation.startWeb('--transcode-slots', '0');
-    const parent = await openSession();
-    await parent.setUp();
+    await installation.withAccounts(ADMIN).startWeb('--transcode-slots', '0');
+    const parent = await openSession({ as: ADMIN });
     parent.page.on('dialog', (dialog) => void dialog.accept());
     await parent.page.setViewportSize(WIDTHS.phone);
     await parent.visit('/upload');

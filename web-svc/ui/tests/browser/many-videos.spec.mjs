@@ -14,9 +14,8 @@ const VIDEOS = [
 const test = base.extend({
   /** The administrator, who owns the three videos. */
   teacher: async ({ installation, openSession }, use) => {
-    const ids = await installation.startWithShortVideos(VIDEOS);
-    const teacher = await openSession();
-    await teacher.setUp();
+    const ids = await installation.withAccounts(ADMIN).startWithShortVideos(VIDEOS);
+    const teacher = await openSession({ as: ADMIN });
     await teacher.send('PATCH', '/videos', { ids, set: { owner: ADMIN.name } });
     await use(teacher);
   },

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { button } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
-import { ADMIN } from './support/session.mjs';
+import { ADA, ADMIN } from './support/session.mjs';
 
 const TITLE = 'Biology <b>7b</b>';
 const NARROW_PHONE = { width: 320, height: 640 };
@@ -21,15 +21,11 @@ const test = base.extend({
 });
 
 test('the bell counts a notice, leads to its subject, and shows it in the language of the page', async ({ installation, openSession }) => {
-  await installation.startWeb();
-  const session = await openSession();
+  await installation.withAccounts(ADMIN, { ...ADA, role: 'creator' }).startWeb();
+  const session = await openSession({ as: ADA });
   const { page } = session;
-  const teacher = { name: 'jonas', password: ADMIN.password };
-  await session.setUp();
-  await session.send('POST', '/users', { ...teacher, role: 'creator' });
-  await session.signIn(teacher);
   const course = await session.send('POST', '/collections', { title: TITLE, shared_with: { users: [ADMIN.name], groups: [] } });
-  await session.signIn(ADMIN);
+  await session.context.addCookies(installation.cookiesOf(ADMIN));
   const notice = page.getByRole('dialog').getByRole('link', { name: TITLE });
 
   await test.step('the bell fits a narrow phone', async () => {
@@ -61,10 +57,9 @@ test('the bell counts a notice, leads to its subject, and shows it in the langua
 });
 
 test('an administrator adds, tests, pauses and deletes a webhook', async ({ installation, openSession, receiver }) => {
-  await installation.startWeb('--webhook-allow', '127.0.0.1');
-  const session = await openSession();
+  await installation.withAccounts(ADMIN).startWeb('--webhook-allow', '127.0.0.1');
+  const session = await openSession({ as: ADMIN });
   const { page } = session;
-  await session.setUp();
   await session.visit('/webhooks');
   await button(page, 'Add webhook').click();
   await page.getByLabel('Address of the receiver').fill(receiver);

@@ -6,7 +6,7 @@ import { countClicks } from './support/clicks.mjs';
 import { button } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
 import { ENCODING_MS } from './support/installation.mjs';
-import { WIDTHS } from './support/session.mjs';
+import { ADA, ADMIN, WIDTHS } from './support/session.mjs';
 import { chooseWith, holdPatches, paddedClip, UPLOAD_ADDRESS } from './support/upload-steps.mjs';
 
 const CLICKS_MAX = 10;
@@ -15,23 +15,17 @@ const SYSTEM_CLICKS = 2;
 /** The server checks each file with ffprobe, which takes long on a busy machine. */
 const CHECKED = { timeout: ENCODING_MS };
 const CLASS = 'Class 7b';
-const PUPIL = { name: 'ada', password: 'a long password of ada' };
 const SRT = '1\n00:00:00,100 --> 00:00:00,900\nHello\n';
 
 const test = base.extend({
   teacher: async ({ installation, openSession }, use) => {
     // Nothing has to play here.
-    await installation.startWeb('--transcode-slots', '0');
-    const teacher = await openSession();
-    await teacher.setUp();
-    await use(teacher);
+    await installation.withAccounts(ADMIN, { ...ADA, groups: [CLASS] }).startWeb('--transcode-slots', '0');
+    await use(await openSession({ as: ADMIN }));
   },
 
   pupil: async ({ teacher, openSession }, use) => {
-    await teacher.send('POST', '/users', { ...PUPIL, role: 'viewer', groups: [CLASS] });
-    const pupil = await openSession();
-    await pupil.signIn(PUPIL);
-    await use(pupil);
+    await use(await openSession({ as: ADA, origin: teacher.base }));
   },
 
   /** Writes a file and returns its path. Without a content, it is a video that differs from all others in its size. */

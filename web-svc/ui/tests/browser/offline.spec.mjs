@@ -4,18 +4,14 @@ import { button } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
 import { pauseAt, playFrom, setSpeed, untilLoaded } from './support/playback.mjs';
 import { preventAutoplay } from './support/autoplay.mjs';
-import { WIDTHS } from './support/session.mjs';
+import { ADA, ADMIN, BEN, WIDTHS } from './support/session.mjs';
 
-const ADA = { name: 'ada', password: 'a long password of ada' };
-const BEN = { name: 'ben', password: 'a long password of ben' };
 const QUESTION = 'Where is the second exit?';
 
 const test = base.extend({
   training: async ({ installation, openSession }, use) => {
-    const video = await installation.startWithVideo({ title: 'Leaving the building' });
-    const trainer = await openSession();
-    await trainer.setUp();
-    for (const person of [ADA, BEN]) await trainer.send('POST', '/users', { ...person, role: 'viewer' });
+    const video = await installation.withAccounts(ADMIN, ADA, BEN).startWithVideo({ title: 'Leaving the building' });
+    const trainer = await openSession({ as: ADMIN });
     const { id: course } = await trainer.send('POST', '/collections', { title: 'Fire safety', visibility: 'internal' });
     await trainer.send('PATCH', `/collections/${course}`, { takes_attendance: true, allow_comments: true });
     await trainer.send('PATCH', `/videos/${video}`, { visibility: 'private', collection: course });
@@ -29,7 +25,7 @@ const test = base.extend({
 
 test('work without a connection counts after the next visit, and only for its person', async ({ training, openSession }) => {
   const { video, course, read } = training;
-  const phone = await openSession();
+  const phone = await openSession({ as: ADA });
   const { page, context } = phone;
   const field = page.getByLabel('Ask a question, or write a comment');
   const commentsTab = page.getByRole('tab', { name: 'Comments' });
@@ -38,7 +34,6 @@ test('work without a connection counts after the next visit, and only for its pe
   await page.setViewportSize(WIDTHS.phone);
 
   await test.step('Ada finishes the video from the buffer, begins a question, and closes the page', async () => {
-    await phone.signIn(ADA);
     await phone.visit(`/v/${video}`);
     await untilLoaded(page);
     await commentsTab.click();

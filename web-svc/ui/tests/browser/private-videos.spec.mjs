@@ -4,16 +4,15 @@ import { button, fillSignIn, heading, pickFromAccountMenu, returnToTab } from '.
 import { test as base, expect } from './support/fixtures.mjs';
 import { prepared } from './support/installation.mjs';
 import { expectPlayer, playFrom, untilLoaded } from './support/playback.mjs';
-import { ADMIN } from './support/session.mjs';
-
-const TOM = { name: 'tom', password: 'a long password of tom' };
+import { ADA, ADMIN } from './support/session.mjs';
 
 const test = base.extend({
   /** The administrator, who is signed in and owns a public video. */
   library: async ({ installation, openSession }, use) => {
-    const video = await installation.startWithVideo({ title: 'Mitosis', visibility: 'public' });
-    const owner = await openSession();
-    await owner.setUp();
+    const video = await installation
+      .withAccounts(ADMIN, { ...ADA, groups: ['Class 7b'] })
+      .startWithVideo({ title: 'Mitosis', visibility: 'public' });
+    const owner = await openSession({ as: ADMIN });
     await owner.send('PATCH', `/videos/${video}`, { owner: ADMIN.name });
     await use({ video, owner });
   },
@@ -85,11 +84,9 @@ test('a private video plays for its owner, who has to sign in again after the se
 
 test('a viewer sees a private video after it is shared with the class', async ({ library: { video, owner }, openSession }) => {
   await owner.send('PATCH', `/videos/${video}`, { visibility: 'private' });
-  await owner.send('POST', '/users', { ...TOM, role: 'viewer', groups: ['Class 7b'] });
-  const tom = await openSession();
-  await tom.signIn(TOM);
-  await tom.visit(`/v/${video}`);
-  await expect(heading(tom.page, 'This video is not available')).toBeVisible();
+  const ada = await openSession({ as: ADA });
+  await ada.visit(`/v/${video}`);
+  await expect(heading(ada.page, 'This video is not available')).toBeVisible();
 
   const { keyboard } = owner.page;
   const dialog = await openShareDialog(owner, video);
@@ -119,18 +116,18 @@ test('a viewer sees a private video after it is shared with the class', async ({
   });
 
   await test.step('the viewer can open the video, but not change it', async () => {
-    await tom.page.reload();
-    await expect(tom.page.getByRole('link', { name: /Download/ })).toBeVisible();
-    await button(tom.page, 'More').click();
-    await expect(tom.page.getByRole('menuitem', { name: /^Copy link/ })).toBeVisible();
-    await expect(tom.page.getByRole('menuitem', { name: 'Delete' })).toHaveCount(0);
+    await ada.page.reload();
+    await expect(ada.page.getByRole('link', { name: /Download/ })).toBeVisible();
+    await button(ada.page, 'More').click();
+    await expect(ada.page.getByRole('menuitem', { name: /^Copy link/ })).toBeVisible();
+    await expect(ada.page.getByRole('menuitem', { name: 'Delete' })).toHaveCount(0);
   });
 });
 
 test('after signing out, neither the back button nor another tab shows a private video', async ({ installation, openSession }) => {
-  const [video] = await installation.startWithShortVideos([{ visibility: 'private' }]);
+  const [video] = await installation.withAccounts(ADMIN).startWithShortVideos([{ visibility: 'private' }]);
   // With this flag, browsers load a page anew for the back button.
-  const session = await openSession({ ignoredFlags: ['--disable-back-forward-cache'] });
+  const session = await openSession({ as: ADMIN, ignoredFlags: ['--disable-back-forward-cache'] });
   const { page } = session;
   const expectLocked = () => expect(heading(page, 'Sign in to watch this video')).toBeVisible();
 
@@ -152,7 +149,6 @@ test('after signing out, neither the back button nor another tab shows a private
   }
 
   await test.step('the back button, after signing out on the page', async () => {
-    await session.setUp();
     await openVideo();
     await pickFromAccountMenu(page, 'Sign out');
     await expect(signInLink(page.getByRole('banner'))).toBeVisible();
@@ -179,10 +175,10 @@ test('after signing out, neither the back button nor another tab shows a private
 });
 
 test('an upload waits for space, and stays in its tab while its person signs out and in', async ({ installation, openSession }) => {
-  await installation.startWeb();
-  const session = await openSession();
+  await installation.withAccounts(ADMIN).startWeb();
+  const session = await openSession({ as: ADMIN });
   const { page } = session;
-  const { user } = await session.setUp();
+  const { user } = await session.send('GET', '/session');
   const upload = page.locator('li[data-stage]');
   const release = await holdRequests(page, 'PATCH', '**/api/v1/uploads/*');
 

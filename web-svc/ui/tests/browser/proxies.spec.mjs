@@ -13,11 +13,10 @@ import { ADMIN } from './support/session.mjs';
 const PROXIES = { 'our Caddyfile': startCaddy, 'an nginx that compresses and buffers': startCompressingNginx };
 
 for (const [name, startProxy] of Object.entries(PROXIES)) {
-  test(`a video is uploaded, watched early and edited through ${name}`, async ({ installation, openSession, request }) => {
+  test(`a video is uploaded, watched early and edited through ${name}`, async ({ installation, openSession }) => {
     const clip = path.join(installation.dir, 'early.mkv');
     await makeClip(clip, { seconds: 121, size: '64x36', hasSound: false });
-    const encoder = await startWithHeldEncoder(installation);
-    await expect(await request.post(`${installation.url}/api/v1/setup`, { data: ADMIN })).toBeOK();
+    const encoder = await startWithHeldEncoder(installation.withAccounts(ADMIN));
     const origin = await reserveOrigin();
     await startProxy(installation, origin);
     const session = await openSession({ origin });

@@ -13,10 +13,11 @@ const TRACK_LOADED = 2;
 const test = base.extend({
   /** The administrator, who is signed in and owns a private video. */
   shared: async ({ installation, openSession }, use) => {
-    const video = await installation.startWithVideo({ title: TITLE, description: 'The end begins at 0:08.', visibility: 'private' });
-    const owner = await openSession();
+    const video = await installation
+      .withAccounts(ADMIN)
+      .startWithVideo({ title: TITLE, description: 'The end begins at 0:08.', visibility: 'private' });
+    const owner = await openSession({ as: ADMIN });
     await owner.context.grantPermissions(['clipboard-read', 'clipboard-write']);
-    await owner.setUp();
     await owner.send('PATCH', `/videos/${video}`, { owner: ADMIN.name });
     await use({ video, owner });
   },

@@ -7,22 +7,21 @@ import { preventAutoplay } from './support/autoplay.mjs';
 import { countClicks } from './support/clicks.mjs';
 import { button } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
-import { WIDTHS } from './support/session.mjs';
+import { ADA, ADMIN, WIDTHS } from './support/session.mjs';
 
 const TITLE = 'Leaving the building';
 const COURSE = 'Fire safety';
 const DURATION_S = 20;
-const PUPIL = { name: 'ada', password: 'a long password of ada' };
+const PUPIL = { ...ADA, display_name: 'Ada Lovelace', groups: ['7b'] };
 const HOUR_MS = 3_600_000;
 
 const test = base.extend({
   /** A course for everybody with an account. `video` and `course` are ids. */
   school: async ({ installation, openSession }, use) => {
     const description = '0:00 Welcome\n0:05 <b>Exits</b>\n0:15 Questions';
-    const video = await installation.startWithVideo({ title: TITLE, description });
-    const owner = await openSession();
+    const video = await installation.withAccounts(ADMIN, PUPIL).startWithVideo({ title: TITLE, description });
+    const owner = await openSession({ as: ADMIN });
     await preventAutoplay(owner);
-    await owner.setUp();
     const { id: course } = await owner.send('POST', '/collections', { title: COURSE, visibility: 'internal' });
     await owner.send('PATCH', `/videos/${video}`, { visibility: 'private', collection: course });
 
@@ -37,10 +36,8 @@ const test = base.extend({
 
   /** Ada of class 7b. */
   pupil: async ({ school: { owner }, openSession }, use) => {
-    await owner.send('POST', '/users', { ...PUPIL, display_name: 'Ada Lovelace', role: 'viewer', groups: ['7b'] });
-    const pupil = await openSession();
+    const pupil = await openSession({ as: PUPIL, origin: owner.base });
     await preventAutoplay(pupil);
-    await pupil.signIn(PUPIL);
     await use(pupil);
   },
 

@@ -1,5 +1,6 @@
 /** Swagger UI of both services, under another name and port than their default. */
 
+import { LIGHT_CHROMIUM } from './support/chromium.mjs';
 import { button } from './support/everyday-steps.mjs';
 import { expect, test } from './support/fixtures.mjs';
 import { prepared } from './support/installation.mjs';
@@ -13,7 +14,7 @@ const KEY = 'v/AZqxJ2QkcYuS5T3mVb0aXw/1/720p/seg-00001.m4s';
 
 /** Opens the documentation of the service at this address, and returns the page. */
 async function openDocs(openSession, url) {
-  const session = await openSession({ origin: `http://${NAME}:${new URL(url).port}`, flags: FLAGS });
+  const session = await openSession({ origin: `http://${NAME}:${new URL(url).port}`, flags: FLAGS, executablePath: LIGHT_CHROMIUM });
   await session.visit('/docs');
   return session.page;
 }
@@ -83,9 +84,8 @@ test('a newcomer without an account finds requests, and takes the first steps', 
   });
 });
 
-test('a person signs in and plays a private upload, which gets no invented details', async ({ installation, openSession, request }) => {
-  await installation.startWeb();
-  await expect(await request.post(`${installation.url}/api/v1/setup`, { data: ADMIN })).toBeOK();
+test('a person signs in and plays a private upload, which gets no invented details', async ({ installation, openSession }) => {
+  await installation.withAccounts(ADMIN).startWeb();
   const page = await openDocs(openSession, installation.url);
   await execute(page, 'accounts-signIn', { json: ADMIN }, 200);
   await page.locator('#operations-tag-accounts button').click();

@@ -26,7 +26,7 @@ const CUES = [
 const PLAYER = '//media-controller';
 
 const test = base.extend({
-  /** The state that the steps of a journey share. `request` keeps the cookie of the administrator. */
+  /** The state that the steps of a journey share. */
   site: async ({ installation, request }, use) => {
     const site = { installation, request, sender: new Sender({ size: '160x90', fps: 10 }) };
     await use(site);
@@ -143,13 +143,13 @@ async function watchBroadcast(site) {
 async function startServer(site) {
   const { installation } = site;
   installation.variables.TRITON_RTMP_LISTEN = '127.0.0.1:0';
-  site.encoder = await startWithHeldEncoder(installation);
-  await send(site, 'POST', 'setup', ADMIN);
+  site.encoder = await startWithHeldEncoder(installation.withAccounts(ADMIN));
 }
 
 /** Calls the API as the administrator. A text is sent as captions, and anything else as JSON. */
 async function send({ installation, request }, method, address, data) {
-  const headers = typeof data === 'string' ? { 'content-type': 'text/vtt' } : {};
+  const headers = { cookie: installation.cookieHeaderOf(ADMIN) };
+  if (typeof data === 'string') headers['content-type'] = 'text/vtt';
   const response = await request.fetch(`${installation.url}/api/v1/${address}`, { method, headers, data });
   await expect(response).toBeOK();
   return response.json();

@@ -3,14 +3,14 @@
 import { button, heading, holdUndo, returnToTab } from './support/everyday-steps.mjs';
 import { expect, test } from './support/fixtures.mjs';
 import { pickAction } from './support/playback.mjs';
+import { ADMIN } from './support/session.mjs';
 
 const TITLE = 'Mitosis';
 
 test('a deleted video comes back with Undo and from the trash, until it is deleted for good', async ({ installation, openSession }) => {
-  const [video] = await installation.startWithShortVideos([{ title: TITLE }]);
-  const owner = await openSession();
+  const [video] = await installation.withAccounts(ADMIN).startWithShortVideos([{ title: TITLE }]);
+  const owner = await openSession({ as: ADMIN });
   const { page } = owner;
-  await owner.setUp();
   const card = page.locator(`li[data-video="${video}"]`);
 
   async function deleteVideo() {

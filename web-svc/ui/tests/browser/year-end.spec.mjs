@@ -2,17 +2,16 @@
 
 import { heading } from './support/everyday-steps.mjs';
 import { expect, test } from './support/fixtures.mjs';
-import { WIDTHS } from './support/session.mjs';
+import { ADMIN, WIDTHS } from './support/session.mjs';
 
 const YEARS = [5, 6, 7, 8, 9];
 const LETTERS = ['a', 'b', 'c', 'd'];
 
 for (const [device, viewport] of Object.entries(WIDTHS)) {
   test(`the year ends for 20 classes in at most 12 clicks on a ${device}`, async ({ installation, openSession }) => {
-    await installation.startWeb();
-    const admin = await openSession();
+    await installation.withAccounts(ADMIN).startWeb();
+    const admin = await openSession({ as: ADMIN });
     const { page } = admin;
-    await admin.setUp();
     const isPhone = device === 'phone';
     const prefix = isPhone ? '' : 'Class ';
     const classes = YEARS.flatMap((year) => LETTERS.map((letter) => `${prefix}${year}${letter}`));

@@ -23,7 +23,10 @@ const PUPILS = [1, 2, 3, 4].map((number) => ({
   password,
 }));
 
-test('the pictures of the guides', async ({ admin, installation, openSession }) => {
+test('the pictures of the guides', async ({ installation, openSession }) => {
+  await installation.startWeb();
+  const admin = await openSession();
+  await admin.setUp();
   for (const person of [TEACHER, ...PUPILS]) await admin.send('POST', '/users', person);
   const clips = [];
   for (const lesson of LESSONS) clips.push(await filmSlide(await drawSlide(admin.page, installation.dir, lesson)));

@@ -2,6 +2,7 @@
 
 import { passwordField } from '../support/everyday-steps.mjs';
 import { expect } from '../support/fixtures.mjs';
+import { ADMIN } from '../support/session.mjs';
 import { test } from './website.mjs';
 
 const PASSWORD = 'summer 2026';
@@ -17,9 +18,8 @@ async function unlock({ frame }) {
 }
 
 test('a website loses a video that becomes private, although its viewer keeps it', async ({ installation, openSession, website }) => {
-  const id = await installation.startWithVideo({ visibility: 'unlisted' });
-  const admin = await openSession();
-  await admin.setUp();
+  const id = await installation.withAccounts(ADMIN).startWithVideo({ visibility: 'unlisted' });
+  const admin = await openSession({ as: ADMIN });
   await website.embed(admin, `${id}?muted=1`);
   await website.call('play');
   await website.until('timeupdate');
@@ -43,9 +43,9 @@ for (const site of ['with', 'without']) {
     const tomorrow = new Date(Date.now() + 86_400_000).toISOString();
     const details = ['public', 'private', 'private', 'internal'].map((visibility) => ({ visibility }));
     details.push({ visibility: 'public', available_from: tomorrow });
+    if (site === 'with') installation.withAccounts(ADMIN);
     const [open, member, ...restricted] = await installation.startWithShortVideos(details, '--embed-origins', website.origin);
-    const admin = await openSession();
-    if (site === 'with') await admin.setUp();
+    const admin = await openSession(site === 'with' ? { as: ADMIN } : {});
 
     await test.step('private, internal and scheduled videos are as silent as a missing one', async () => {
       for (const id of restricted) {

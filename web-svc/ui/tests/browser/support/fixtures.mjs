@@ -5,7 +5,7 @@ import path from 'node:path';
 import { test as base, expect } from '@playwright/test';
 import { CHROMIUM, FLAGS } from './chromium.mjs';
 import { Installation } from './installation.mjs';
-import { Session } from './session.mjs';
+import { ADMIN, Session } from './session.mjs';
 
 export { expect };
 
@@ -22,18 +22,20 @@ export const test = base.extend({
 
   /**
    * Opens the browser of one more person. At the end, the test fails if a page has thrown an error or asked another site.
-   * `flags` or `ignoredFlags` start a whole Chromium of its own, which devices need. `origin` replaces that of the installation.
+   * `flags` or `ignoredFlags` start a whole Chromium of its own, which devices need. `executablePath` chooses a lighter one.
+   * `origin` replaces that of the installation. `as` is a person with a prepared account, who is then signed in.
    */
   openSession: async ({ browser, playwright, installation }, use) => {
     const sessions = [];
-    const launch = async ({ flags = [], ignoredFlags = [] }) =>
+    const launch = async ({ flags = [], ignoredFlags = [], executablePath = CHROMIUM }) =>
       playwright.chromium.launchPersistentContext(await mkdtemp(path.join(installation.dir, 'profile-')), {
-        executablePath: CHROMIUM,
+        executablePath,
         args: [...FLAGS, ...flags],
         ignoreDefaultArgs: ignoredFlags,
       });
     await use(async (options = {}) => {
       const context = options.flags || options.ignoredFlags ? await launch(options) : await browser.newContext();
+      if (options.as) await context.addCookies(installation.cookiesOf(options.as));
       const session = await Session.open(options.origin ?? installation.url, context);
       sessions.push(session);
       return session;
@@ -45,10 +47,8 @@ export const test = base.extend({
 
   /** The browser of the first administrator, on a web service without videos. */
   admin: async ({ installation, openSession }, use) => {
-    await installation.startWeb();
-    const admin = await openSession();
-    await admin.setUp();
-    await use(admin);
+    await installation.withAccounts(ADMIN).startWeb();
+    await use(await openSession({ as: ADMIN }));
   },
 });
 

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
-import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -15,6 +15,7 @@ import { expect } from '@playwright/test';
 
 const ROOT = path.join(import.meta.dirname, '../../../../..');
 const PROGRAMS = process.env.TRITON_PROGRAMS ?? path.join(ROOT, 'target/debug');
+const REMOVAL_MS = 10_000;
 const run = promisify(execFile);
 
 /** The time limit for work of the server that includes an encode. */
@@ -27,15 +28,34 @@ export function prepared(name) {
   return path.join(ROOT, 'test-output/prepared', name);
 }
 
+/** The paths of the prepared site with these videos and people. */
+export function preparedSite(videos, people) {
+  const dataDir = prepared([videos, ...people.map(({ name }) => name)].join('+'));
+  return { dataDir, accountsFile: `${dataDir}.json` };
+}
+
+/** A data folder has 2,000 subfolders. Node's own functions need over a second of processor time to copy and remove them. */
+export function copyFolder(from, to) {
+  return run('cp', ['-RT', from, to]);
+}
+
+export function removeFolder(folder) {
+  // A child of a killed process may still write a file.
+  return expect(() => run('rm', ['-rf', folder])).toPass({ timeout: REMOVAL_MS });
+}
+
 /** The default size is the smallest usual one with two qualities. Few frames save time in the encoder and in the browser. */
 export async function makeClip(file, { seconds, size = '512x288', fps = 10, hasSound = true }) {
   const sources = [`testsrc2=size=${size}:rate=${fps}`, ...(hasSound ? ['sine'] : [])].flatMap((source) => ['-f', 'lavfi', '-i', source]);
-  await run('ffmpeg', ['-v', 'error', ...sources, '-t', String(seconds), '-preset', 'ultrafast', file]);
+  await run('ffmpeg', ['-v', 'error', '-y', ...sources, '-t', String(seconds), '-preset', 'ultrafast', file]);
 }
 
 export class Installation {
   #processes = new Map();
   #addresses = new Map();
+  #people = [];
+  /** The name, the id and the cookies of each prepared account. The first one is the administrator. */
+  #accounts = [];
   /** The ids of all videos whose upload has succeeded. */
   videos = [];
   /** Further environment variables of the processes. */
@@ -48,11 +68,33 @@ export class Installation {
     return installation;
   }
 
+  /**
+   * Lets the web service start with the prepared accounts and sessions of `ADMIN`, and then of `ADA` and `BEN`, in this order.
+   * An account gets the further details of its person, such as `groups`.
+   */
+  withAccounts(...people) {
+    this.#people = people;
+    return this;
+  }
+
+  /** The cookies that sign a browser in to the prepared account of this person. */
+  cookiesOf({ name }) {
+    const account = this.#accounts.find((one) => one.name === name);
+    assert.ok(account, `the web service has not started with the account of ${name}`);
+    return account.cookies;
+  }
+
+  /** The same cookies, for a request from outside a browser. */
+  cookieHeaderOf(person) {
+    return this.cookiesOf(person)
+      .map(({ name, value }) => `${name}=${value}`)
+      .join('; ');
+  }
+
   /** Starts the web service, or starts it again on another port. */
   async startWeb(...flags) {
-    const own = ['--listen', '127.0.0.1:0', '--node-listen', '127.0.0.1:0', '--data-dir', this.dataDir];
-    this.url = `http://${await this.#start('web', 'web-svc', [...own, ...flags])}`;
-    await expect(async () => expect((await fetch(`${this.url}/readyz`)).status).toBe(200)).toPass({ timeout: ENCODING_MS });
+    if (this.#people.length > 0 && !this.url) await this.#startWithCopy('no-videos', [], flags);
+    else await this.#startWeb(flags);
   }
 
   /** Starts the web service with a ready video of the long clip, which gets these details. Returns its id. */
@@ -147,12 +189,23 @@ export class Installation {
 
   async close() {
     await Promise.all([...this.#processes.keys()].map((name) => this.switchOff(name)));
-    await rm(this.dir, { recursive: true, force: true, maxRetries: 10 });
+    await removeFolder(this.dir);
   }
 
-  async #startWithCopy(folder, details, flags) {
-    await cp(prepared(folder), this.dataDir, { recursive: true });
-    await this.startWeb(...flags);
+  async #startWeb(flags) {
+    const own = ['--listen', '127.0.0.1:0', '--node-listen', '127.0.0.1:0', '--data-dir', this.dataDir];
+    this.url = `http://${await this.#start('web', 'web-svc', [...own, ...flags])}`;
+    await expect(async () => expect((await fetch(`${this.url}/readyz`)).status).toBe(200)).toPass({ timeout: ENCODING_MS });
+  }
+
+  async #startWithCopy(videos, details, flags) {
+    const site = preparedSite(videos, this.#people);
+    this.#accounts = JSON.parse(await readFile(site.accountsFile, 'utf8'));
+    await copyFolder(site.dataDir, this.dataDir);
+    await this.#startWeb(flags);
+    for (const [place, { display_name, role, groups }] of this.#people.entries()) {
+      if (display_name || role || groups) await this.#send('PATCH', `/users/${this.#accounts[place].id}`, { display_name, role, groups });
+    }
     const ids = (await this.#send('GET', '/videos')).items.map(({ id }) => id).reverse();
     assert.ok(details.length <= ids.length, `there are only ${ids.length} prepared videos`);
     for (const id of ids.splice(details.length)) await this.#send('DELETE', `/videos/${id}?now=true`);
@@ -161,9 +214,11 @@ export class Installation {
     return ids;
   }
 
-  /** Calls the API without signing in. */
+  /** Calls the API as the prepared administrator, or without signing in if there is none. */
   async #send(method, address, data) {
-    const headers = data && { 'content-type': 'application/json' };
+    const headers = data ? { 'content-type': 'application/json' } : {};
+    const [admin] = this.#accounts;
+    if (admin) headers.cookie = this.cookieHeaderOf(admin);
     const answer = await fetch(`${this.url}/api/v1${address}`, { method, headers, body: JSON.stringify(data) });
     const body = await answer.text();
     assert.ok(answer.ok, `${method} ${address} answered ${answer.status}: ${body}`);

@@ -11,6 +11,9 @@ export const PATIENCE_MS = 60_000;
 
 /** The first administrator, in the files that need accounts. */
 export const ADMIN = { name: 'mira', password: 'correct horse battery' };
+/** Viewers without a group. Like the administrator, they have prepared accounts: see `Installation.withAccounts`. */
+export const ADA = { name: 'ada', password: 'a long password of ada' };
+export const BEN = { name: 'ben', password: 'a long password of ben' };
 
 const AXE = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
 /** Another width hides labels, headings and landmarks, shows other controls, and makes areas scroll. */
@@ -57,7 +60,7 @@ export class Session {
     return this.#call(address, { method, data, headers });
   }
 
-  /** Creates the first administrator, and signs this browser in as her. */
+  /** Creates the first administrator, and signs this browser in as her. Most tests start with her account instead. */
   setUp() {
     return this.send('POST', '/setup', ADMIN);
   }
