@@ -246,6 +246,8 @@ export class Installation {
       TRITON_TEST_CLOCK: this.#clockSocket(name),
       TRITON_SPEECH_MODEL: 'off',
       TRITON_SLIDES: 'off',
+      // Otherwise, OpenSSL reads all certificates of the system for each HTTP client.
+      SSL_CERT_FILE: '/dev/null',
       ...this.variables,
     };
     const child = spawn(path.join(PROGRAMS, program), flags, { env, stdio: ['ignore', 'pipe', log] });
