@@ -3,17 +3,17 @@
 
 import argparse
 import fnmatch
-import json
 import signal
 import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from archives import extract, find_archives, release_of
 from command_line import check_commands, check_variables
 from findings import Findings
 from programs import STOPPING, Programs, read_json
-from stored.installations import checks_of
+from stored.installations import checks_of, members_for
 
 HERE = Path(__file__).resolve().parent
 # Installations often wait for their background tasks, so this many keep two cores busy.
@@ -30,19 +30,23 @@ def main():
     # Also stop the services if the check is told to end.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("promises: FAILED, stopped before the end"))
 
-    archives = sorted(HERE.glob(f"frozen/{args.release}.tar.gz"), key=lambda archive: -archive.stat().st_size)
+    archives = find_archives(args.release)
     if not archives:
         sys.exit("promises: FAILED, there is no frozen release")
     with tempfile.TemporaryDirectory(prefix="tritontube-frozen-") as work:
         shared, pool = Programs(bin_dir, work), ThreadPoolExecutor(INSTALLATIONS_AT_ONCE)
         try:
+            folders = [shared.folder / release_of(archive) for archive in archives]
+            list(pool.map(extract, archives, folders))
+            # Later releases have more to check, and so begin first.
+            folders.sort(key=lambda folder: -(folder / "expected.json").stat().st_size)
             running = [
-                pool.submit(check_copy, shared, archive, name, check)
-                for archive in archives
-                for name, check in checks_of(read_member(shared, archive, "expected.json"))
+                pool.submit(check_copy, shared, folder, name, check)
+                for folder in folders
+                for name, check in checks_of(read_json(folder / "expected.json"))
                 if fnmatch.fnmatch(name, args.only)
             ]
-            results = [check_cli(shared, archive) for archive in archives if fnmatch.fnmatch("commands", args.only)]
+            results = [check_cli(shared, folder) for folder in folders if fnmatch.fnmatch("commands", args.only)]
             results += [task.result() for task in running]
         finally:
             STOPPING.set()
@@ -52,27 +56,21 @@ def main():
     return report(results, len(archives), is_complete=args.release == args.only == "*")
 
 
-def check_copy(shared, archive, name, check):
-    findings = Findings(archive.name.removesuffix(".tar.gz"))
+def check_copy(shared, frozen, name, check):
+    findings = Findings(frozen.name)
     with findings.step(name), tempfile.TemporaryDirectory(dir=shared.folder) as folder:
         programs = Programs(shared.bin_dir, folder)
-        # The nodes of the cluster have thousands of folders, which take a second to extract.
-        excluded = [] if name == "cluster" else ["--anchored", "--exclude=cluster"]
-        programs.tool("tar", "--extract", "--no-same-owner", *excluded, "--file", archive)
-        check(findings, programs, read_json(programs.folder / "expected.json"))
+        programs.tool("cp", "--archive", "--target-directory", folder, *members_for(name, frozen))
+        check(findings, programs, read_json(frozen / "expected.json"))
     return findings
 
 
-def check_cli(shared, archive):
-    findings, cli = Findings(archive.name.removesuffix(".tar.gz")), read_member(shared, archive, "cli.json")
+def check_cli(shared, frozen):
+    findings, cli = Findings(frozen.name), read_json(frozen / "cli.json")
     with findings.step("commands"):
         check_commands(findings, shared, cli["commands"])
     check_variables(findings, shared, cli["variables"])
     return findings
-
-
-def read_member(programs, archive, name):
-    return json.loads(programs.tool("tar", "--extract", "--to-stdout", "--file", archive, name))
 
 
 def report(results, releases, is_complete):

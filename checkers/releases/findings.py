@@ -41,7 +41,7 @@ class Findings:
 
 def plain(value):
     """An address without the parts that may change: the port, the grant, and the query for caches."""
-    is_address = isinstance(value, str) and value.startswith(("/", "http://127.0.0.1:"))
+    is_address = isinstance(value, str) and value.startswith(("/", "http://127.0.0."))
     return re.sub(r"^http://[^/]+|^/g/[^/]+|\?.*", "", value) if is_address else value
 
 

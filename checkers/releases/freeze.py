@@ -6,11 +6,12 @@ import json
 import re
 import shutil
 import sys
-import tarfile
 import tempfile
 from pathlib import Path
 
+from archives import write_archive
 from command_line import describe_cli, describe_tritonctl
+from freezing.academy.installation import freeze_academy
 from freezing.descriptions import describe_people, describe_video
 from freezing.lasting import lasting, make_lasting
 from freezing.sample_cluster import freeze_cluster
@@ -28,6 +29,7 @@ from freezing.sample_school import freeze_school
 from freezing.sample_studio import freeze_studio
 from metric_names import current_metrics
 from programs import Programs, output_of, send_upload
+from stored.bucket import write_objects
 from stored.video_files import sha256
 
 SPEECH_MODEL = Path(__file__).resolve().parents[2] / ".run/whisper-tiny"
@@ -45,11 +47,7 @@ def main():
         if not commit:
             sys.exit("web-svc --version names no commit: build it in a git checkout")
         freeze(programs, commit[1], Path(work))
-        archive = Path(__file__).resolve().parent / f"frozen/{commit[1]}.tar.gz"
-        with tarfile.open(archive, "x:gz") as tar:
-            for entry in sorted(out.iterdir()):
-                tar.add(entry, entry.name, filter=anonymised)
-    print(archive)
+        print(write_archive(out, commit[1]))
 
 
 def freeze(programs, commit, work):
@@ -78,8 +76,9 @@ def freeze(programs, commit, work):
     expected["school"] = freeze_school(programs.bin_dir, out / "school", work)
     expected["studio"] = freeze_studio(programs.bin_dir, out / "studio", work)
     expected["cluster"] = freeze_cluster(programs.bin_dir, out / "cluster", videos.clips)
-    bucket, cli = freeze_etcd_and_s3(Programs(programs.bin_dir, work), out), describe_cli(programs)
-    for name, value in {"expected": expected, "metrics": metrics, "cli": cli, "bucket": bucket}.items():
+    expected["academy"] = freeze_academy(programs.bin_dir, out / "academy", work, videos.clips)
+    write_objects(freeze_etcd_and_s3(Programs(programs.bin_dir, work), out), out)
+    for name, value in {"expected": expected, "metrics": metrics, "cli": describe_cli(programs)}.items():
         (out / f"{name}.json").write_text(json.dumps(value, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
     for file in filter(Path.is_file, out.rglob("*")):
         for path in (work, programs.bin_dir, SPEECH_MODEL):
@@ -122,7 +121,7 @@ def interrupt_upload(client, clip, out):
     offset = PART_BYTES + 1000
     (out / "upload.rest").write_bytes(clip[offset:])
     return {
-        "id": send_upload(client, clip, offset, "Unfinished"),
+        "id": send_upload(client, clip, offset, "Unfinished", query="?bulk=true"),
         "offset": offset,
         "rest": "upload.rest",
         "original_sha256": sha256(clip),
@@ -144,11 +143,6 @@ def freeze_etcd_and_s3(programs, out):
             etcdctl("put", key, lasting(key.removeprefix(prefix), etcdctl("get", "--print-value-only", key)))
         etcdctl("snapshot", "save", out / "etcd.snapshot")
     return objects
-
-
-def anonymised(member):
-    member.uid, member.gid, member.uname, member.gname, member.mtime = 0, 0, "", "", int(member.mtime)
-    return member
 
 
 if __name__ == "__main__":

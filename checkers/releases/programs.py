@@ -33,7 +33,7 @@ class Programs:
 
     def __init__(self, bin_dir, folder):
         self.bin_dir, self.folder = Path(bin_dir), Path(folder)
-        ignored = re.compile(r"TRITON_.*|AWS_.*|ETCD.*|RUST_LOG|XDG_CONFIG_HOME|.*_proxy", re.IGNORECASE)
+        ignored = re.compile(r"TRITON_.*|AWS_.*|ETCD.*|RUST_LOG|XDG_(CONFIG|STATE)_HOME|.*_proxy", re.IGNORECASE)
         self.env = {name: value for name, value in os.environ.items() if not ignored.fullmatch(name)}
         # OpenSSL would read all certificates of the system for each new client, and no client here needs them.
         self.env.update(HOME=str(folder), NO_COLOR="1", SSL_CERT_FILE=os.devnull)
@@ -171,19 +171,21 @@ def cookies_of(headers):
     return "; ".join(cookie.split(";")[0] for cookie in headers.get_all("Set-Cookie"))
 
 
-def send_upload(client, content, offset, title, headers=None):
+def send_upload(client, content, offset, title, headers=None, replaces=None, query=""):
     """Begins a resumable upload, and sends its first `offset` bytes."""
     headers = {**TUS, **(headers or {})}
     metadata = f"title {base64.b64encode(title.encode()).decode()},filename Y2xpcC5tcDQ=,from RXZh"
+    if replaces:
+        metadata += f",replaces {base64.b64encode(replaces.encode()).decode()}"
     creation = {**headers, "Upload-Length": str(len(content)), "Upload-Metadata": metadata}
-    path = client.succeed("POST", "/api/v1/uploads", headers=creation)[0]["Location"]
-    client.succeed(
-        "PATCH",
-        path,
-        content[:offset],
-        {**headers, "Upload-Offset": "0", "Content-Type": "application/offset+octet-stream"},
-    )
-    return path.rpartition("/")[2]
+    upload = client.succeed("POST", f"/api/v1/uploads{query}", headers=creation)[0]["Location"].rpartition("/")[2]
+    append_upload(client, upload, content[:offset], 0, headers)
+    return upload
+
+
+def append_upload(client: Client, upload: str, content: bytes, offset: int, headers: dict | None = None) -> None:
+    position = {"Upload-Offset": str(offset), "Content-Type": "application/offset+octet-stream"}
+    client.succeed("PATCH", f"/api/v1/uploads/{upload}", content, {**TUS, **(headers or {}), **position})
 
 
 def wait_until_packed(admin):

@@ -5,14 +5,16 @@ import json
 from findings import plain, without
 from stored.video_files import files_of, sha256
 
-# Days become months, and a restore sets the time of a replacement anew.
-OF_TODAY = {"days", "replaced_at"}
+# Days become months, and a restore sets the time of a replacement anew. An estimate depends on the machine.
+OF_TODAY = {"days", "replaced_at", "ready_in_minutes"}
 # Their ports change with each start.
 OF_THIS_PROCESS = {"rtmp_url", "rtmps_url"}
 
 
 def describe_video(anonymous, client, frozen):
     record = frozen["record"] = without(OF_TODAY, client.json(f"/api/v1/videos/{frozen['id']}"))
+    # This field changes with every rewrite of the record, such as packing. The captions have one that stays.
+    record.pop("etag", None)
     places, frozen["files"], frozen["sha256"] = files_of(client, record), {}, {}
     for place, addresses in places.items():
         names = {plain(address): address for address in addresses}

@@ -13,7 +13,7 @@ SLICE_BYTES = 8192
 
 
 def queue_messages(peers, anonymous, videos, school):
-    """Causes two mails and an event, which their receivers refuse for now."""
+    """Causes three mails and an event, which their receivers refuse for now."""
     admin, tina, paul = (anonymous.signed_in(person) for person in school["people"][:3])
     peers.mail.is_down = True
     peers.webhook.is_down = True
@@ -24,6 +24,10 @@ def queue_messages(peers, anonymous, videos, school):
     paul.json(f"/api/v1/videos/{videos['slides']['id']}/comments", "POST", question)
     invitation = admin.json("/api/v1/invitations", "POST", {"role": "creator", "email": "nora@school.example"})
 
+    rosa = anonymous.signed_in(school["people"][3]).json("/api/v1/session")["user"]["id"]
+    admin.json(f"/api/v1/users/{rosa}", "PATCH", {"email": "rosa@school.example"})
+    tina.succeed("POST", school["assignment"]["missing"].replace("/missing", "/reminders"))
+
     def refused_mail(address, text):
         def find():
             return next((mail for mail in peers.mail.refused if mail["to"] == address and text in mail["text"]), None)
@@ -33,6 +37,7 @@ def queue_messages(peers, anonymous, videos, school):
     school["mails"] = [
         refused_mail("tina@school.example", question["text"]),
         refused_mail("nora@school.example", invitation["url"]),
+        refused_mail("rosa@school.example", "Explain a cell"),
     ]
     request = wait_for("the event", lambda: peers.webhook.refused)[0]
     school["webhook"] = {

@@ -15,12 +15,15 @@ def make_lasting(catalog):
 
 def lasting(key, value):
     """A record that neither expires nor names this machine. The programs make all other changes themselves."""
+    if key.startswith("worker/timeline/"):
+        return re.sub(r'"expires_at":"[^"]*"', f'"expires_at":"{FAR_FUTURE}"', value)
     field, text = {
         "upload": ("expires_at", FAR_FUTURE),
         "invitation": ("expires_at", FAR_FUTURE),
         "outbox": ("expires_at", FAR_FUTURE),
         "grade": ("expires_at", FAR_FUTURE),
         "video": ("replaced_at|deleted_at|early_superseded_at", FAR_FUTURE),
+        "collection": ("reminded_at", FAR_FUTURE),
         "cluster": ("destination", "/mnt/backup"),
     }.get(key.partition("/")[0], (None, None))
     return re.sub(rf'"({field})":"[^"]*"', rf'"\1":"{text}"', value) if field else value

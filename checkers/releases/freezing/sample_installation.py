@@ -3,11 +3,10 @@
 import functools
 import json
 import re
-import struct
 import subprocess
 
 from programs import wait_for
-from stored.video_files import sha256
+from stored.video_files import padded, sha256
 
 PART_BYTES = 8 << 20
 SUBRIP = "1\n00:00:00,200 --> 00:00:00,900\n{}\n"
@@ -55,8 +54,8 @@ def make_clips(folder):
         ),
         "picture": ffmpeg("picture.jpg", "-f", "lavfi", "-i", "smptebars=s=320x180", "-frames:v", "1"),
     }
-    # An original of two parts that needs no space in the archive.
-    clips["padded"] = clips["short"] + struct.pack(">I4s", PART_BYTES + 8, b"free") + bytes(PART_BYTES)
+    # An original of two parts.
+    clips["padded"] = padded(clips["short"], PART_BYTES)
     return clips
 
 

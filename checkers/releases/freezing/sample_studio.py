@@ -54,7 +54,8 @@ def freeze_studio(bin_dir: Path, folder: Path, work: Path) -> dict:
 def make_lecture(folder: Path, seconds: int) -> bytes:
     sources = ["-f", "lavfi", "-i", "testsrc=s=96x54:r=2", "-f", "lavfi", "-i", "anullsrc=cl=mono"]
     codecs = ["-c:v", "mpeg4", "-q:v", "25", "-c:a", "aac", "-b:a", "16k"]
-    return make_clip(folder, f"lecture-{seconds}.mkv", *sources, "-t", str(seconds), *codecs)
+    # Like the recording of a browser, the file has no index. So its plan gets entry points.
+    return make_clip(folder, f"lecture-{seconds}.mkv", *sources, "-t", str(seconds), *codecs, "-live", "1")
 
 
 def play_early(admin: Client, clip: bytes, name: str) -> dict:

@@ -3,9 +3,11 @@
 import base64
 import contextlib
 import hashlib
+import json
 import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 from urllib.parse import parse_qsl, unquote, urlsplit
 from xml.sax.saxutils import escape
 
@@ -42,11 +44,11 @@ class Handler(BaseHTTPRequestHandler):
                 return 412, {}, b""
             headers = {name: value for name, value in self.headers.items() if name.lower().startswith("x-amz-meta-")}
             headers["ETag"] = f'"{hashlib.md5(body).hexdigest()}"'
-            objects[key] = {"headers": headers, "size": len(body), "base64": base64.b64encode(body).decode()}
+            objects[key] = {"headers": headers, "size": len(body), "content": body}
             return 200, headers, b""
         if key not in objects:
             return 404, {}, b""
-        headers, content = objects[key]["headers"], base64.b64decode(objects[key]["base64"])
+        headers, content = objects[key]["headers"], objects[key]["content"]
         if "Range" not in self.headers:
             return 200, headers, content
         first, last = (int(end or len(content)) for end in self.headers["Range"].removeprefix("bytes=").split("-"))
@@ -72,13 +74,32 @@ def listing(objects, query):
     return f"<ListBucketResult>{''.join(sorted(entries))}</ListBucketResult>".encode()
 
 
+def write_objects(objects: dict[str, dict], folder: Path) -> None:
+    """Each content gets a file, because the archive could not share base64 with the other copies of a blob."""
+    (folder / "bucket").mkdir()
+    listed = {}
+    for number, (key, stored) in enumerate(sorted(objects.items())):
+        listed[key] = {"headers": stored["headers"], "size": stored["size"], "file": f"bucket/{number}"}
+        (folder / listed[key]["file"]).write_bytes(stored["content"])
+    (folder / "bucket.json").write_text(json.dumps(listed, indent=1) + "\n", encoding="utf-8")
+
+
+def read_objects(folder: Path) -> dict[str, dict]:
+    objects = json.loads((folder / "bucket.json").read_bytes())
+    for stored in objects.values():
+        # The archives before 0.5.0 have the contents in the list.
+        is_inline = "base64" in stored
+        stored["content"] = base64.b64decode(stored["base64"]) if is_inline else (folder / stored["file"]).read_bytes()
+    return objects
+
+
 class Server(ThreadingHTTPServer):
     request_queue_size, lock = 128, threading.Lock()
 
 
 @contextlib.contextmanager
 def serve_bucket(objects):
-    """Serves and changes `objects`, which can be saved as JSON. Yields the variables for a client."""
+    """Serves and changes `objects`. Yields the variables for a client."""
     with Server(("127.0.0.1", 0), Handler) as server:
         server.objects = objects
         threading.Thread(target=server.serve_forever).start()

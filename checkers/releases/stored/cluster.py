@@ -58,7 +58,7 @@ def running_cluster(programs: Programs, addresses: dict[str, str]) -> Iterator[t
     """`addresses` has the address for each node's folder. They never change, because the layout contains them."""
     env = {"TRITON_TEST_LOOPBACK_MACHINES": "1"}
     with socket.socket(socket.AF_UNIX) as lock, contextlib.ExitStack() as stack:
-        wait_for("the end of another check of a cluster", lambda: try_lock(lock))
+        wait_for("the end of another check of a cluster", lambda: try_lock(lock, "cluster"))
         nodes = []
         for folder, address in addresses.items():
             host = address.partition(":")[0]
@@ -70,10 +70,10 @@ def running_cluster(programs: Programs, addresses: dict[str, str]) -> Iterator[t
         yield web, nodes
 
 
-def try_lock(lock: socket.socket) -> bool:
+def try_lock(lock: socket.socket, name: str) -> bool:
     """Two runs on one machine need the same ports. Like a port, this name is free again when its process ends."""
     with contextlib.suppress(OSError):
-        lock.bind("\0tritontube-frozen-cluster")
+        lock.bind(f"\0tritontube-frozen-{name}")
         return True
     return False
 

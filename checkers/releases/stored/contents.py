@@ -5,7 +5,7 @@ import subprocess
 from urllib.parse import quote
 
 from findings import Failure, plain, without
-from programs import DEADLINE_SECONDS, TUS, send_upload, wait_for
+from programs import DEADLINE_SECONDS, TUS, append_upload, send_upload, wait_for
 from stored.video_files import files_of, hls_files, sha256
 
 # The fields that may change when videos are encoded again, as after the restore of backup 1.
@@ -204,8 +204,7 @@ def check_upload(findings, client, upload, folder):
     path = f"/api/v1/uploads/{upload['id']}"
     offset = int(client.succeed("HEAD", path, headers=TUS)[0]["Upload-Offset"])
     findings.expect(offset == upload["offset"], f"data: the upload had {upload['offset']} bytes, has {offset}")
-    headers = {**TUS, "Upload-Offset": str(offset), "Content-Type": "application/offset+octet-stream"}
-    client.succeed("PATCH", path, (folder / upload["rest"]).read_bytes(), headers)
+    append_upload(client, upload["id"], (folder / upload["rest"]).read_bytes(), offset)
     check_becomes_ready(findings, client, upload["id"], "data: upload")
     findings.expect_kept(upload["record"], client.json(f"/api/v1/videos/{upload['id']}"), "data: upload")
     check_original(findings, client, upload["id"], upload["original_sha256"], "data: upload")

@@ -1,15 +1,21 @@
-"""Opens the data of a release in every supported way. Each check gets a copy of the archive, which it may change."""
+"""Opens the data of a release in every supported way. Each check gets a copy, which it may change."""
 
 import functools
+from pathlib import Path
 
 from api_documents import check_document
 from command_line import check_tritonctl
 from metric_names import check_metrics
 from programs import output_of, read_json, wait_until_packed
+from stored.academy.installations import check_academy_backup, check_academy_data, check_academy_export
+from stored.bucket import read_objects
 from stored.cluster import check_cluster
 from stored.contents import as_administrator, check_first_accounts, check_installation, check_plays, check_upload
 from stored.school_installations import check_school_backup, check_school_data, check_school_export
 from stored.studio import check_studio_backup, check_studio_data, check_studio_export
+
+# Each has a folder of its name. Everything else in an archive belongs to the first installation.
+FURTHER_INSTALLATIONS = ("school", "cluster", "studio", "academy")
 
 
 def checks_of(expected):
@@ -24,11 +30,23 @@ def checks_of(expected):
         yield "studio", check_studio_data
         yield "studio's backup", check_studio_backup
         yield "studio's export", check_studio_export
+    if "academy" in expected:
+        yield "academy", check_academy_data
+        yield "academy's backup", check_academy_backup
+        yield "academy's export", check_academy_export
     for number in expected.get("backups", []):
         yield f"backup {number}", functools.partial(check_backup, number=number)
     if expected.get("has_etcd_and_s3"):
         yield "etcd and S3", check_etcd_and_s3
     yield from {"data": check_data, "packed": check_packed, "export": check_export, "storage-svc": check_node}.items()
+
+
+def members_for(check_name: str, frozen: Path) -> list[Path]:
+    """The files and folders of an extracted archive that a check needs."""
+    installation = check_name.partition("'")[0]
+    if installation in FURTHER_INSTALLATIONS:
+        return [frozen / installation]
+    return [member for member in frozen.iterdir() if member.name not in FURTHER_INSTALLATIONS]
 
 
 def check_data(findings, programs, expected):
@@ -72,7 +90,7 @@ def check_backup(findings, programs, expected, number):
 
 
 def check_etcd_and_s3(findings, programs, expected):
-    objects = read_json(programs.folder / "bucket.json")
+    objects = read_objects(programs.folder)
     with programs.etcd("etcd.snapshot") as etcd, programs.web_with_s3(etcd, objects) as anonymous:
         check_installation(findings, anonymous, expected, "etcd and S3")
 

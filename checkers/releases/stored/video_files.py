@@ -3,6 +3,7 @@
 import functools
 import hashlib
 import re
+import struct
 from urllib.parse import urljoin, urlsplit
 from xml.etree import ElementTree
 
@@ -65,6 +66,11 @@ def dash_files(client, path):
                 names = [template.get("initialization")] + [media % (first + index) for index in range(count)]
                 found |= {urljoin(base, name.replace("$RepresentationID$", representation.get("id"))) for name in names}
     return found
+
+
+def padded(clip: bytes, padding_bytes: int) -> bytes:
+    """A larger MP4 file with the same video. Its zeros need no space in the archive."""
+    return clip + struct.pack(">I4s", padding_bytes + 8, b"free") + bytes(padding_bytes)
 
 
 def sha256(content):
