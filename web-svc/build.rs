@@ -14,7 +14,7 @@ fn main() {
     println!("cargo::rerun-if-changed={}", package.join("languages").display());
     println!("cargo::rustc-env=OPT_LEVEL={}", env::var("OPT_LEVEL").unwrap_or_default());
     println!("cargo::rerun-if-env-changed={PAGE_IS_BUILT}");
-    // On another system, triton-api stops the build.
+    // On another system, triton-ids stops the build.
     if env::var_os(PAGE_IS_BUILT).is_some() || is_clippy() || !cfg!(target_os = "linux") {
         return;
     }

@@ -9,10 +9,8 @@ use std::{
 };
 
 use reqwest::{Certificate, Url};
-use triton_api::{
-    client::{Caller, WebClient},
-    secret::ClusterSecret,
-};
+use triton_api::secret::ClusterSecret;
+use triton_client::{Caller, WebClient};
 
 use crate::{args::Connection, failure::Failure, output::Output, saved_tokens};
 

@@ -5,7 +5,8 @@ use std::{
     process::ExitCode,
 };
 
-use triton_api::{Problem, ProblemType, client::ClientError};
+use triton_api::{Problem, ProblemType};
+use triton_client::ClientError;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Failure {

@@ -5,12 +5,12 @@ use std::time::Duration;
 use indicatif::ProgressBar;
 use triton_api::{
     NodeId,
-    client::ClientError,
     rest::{
         cluster::Node,
         rebalance::{ApplyRequest, Rebalance, RebalancePhase, RebalancePlan},
     },
 };
+use triton_client::ClientError;
 
 use crate::{
     commands::rebalance_command::two_nodes_note,

@@ -3,7 +3,8 @@
 use std::io::{self, Write as _};
 
 use serde::Serialize;
-use triton_api::{Page, client::ClientError};
+use triton_api::Page;
+use triton_client::ClientError;
 
 use crate::failure::Failure;
 

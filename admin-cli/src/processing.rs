@@ -3,10 +3,8 @@
 use std::time::Duration;
 
 use indicatif::ProgressBar;
-use triton_api::{
-    client::ClientError,
-    rest::video::{Video, VideoEvent, VideoState},
-};
+use triton_api::rest::video::{Video, VideoEvent, VideoState};
+use triton_client::ClientError;
 
 use crate::{
     connection::Session, failure::Failure, progress_bar, quantities::percent, retry_budget::RetryBudget,

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use triton_api::client::ClientError;
+use triton_client::ClientError;
 
 use crate::failure::Failure;
 

@@ -5,7 +5,8 @@ use std::{fs, path::PathBuf};
 use anyhow::Context as _;
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
-use triton_api::{BlobHash, BlobKey, Epoch, client::NodeClient};
+use triton_api::{BlobHash, BlobKey, Epoch};
+use triton_client::NodeClient;
 use triton_testkit::content;
 
 use crate::harness::Bench;

@@ -3,7 +3,8 @@
 use std::{ops::Deref, sync::Arc, time::Duration};
 
 use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore};
-use triton_api::{ProblemType, client::Caller, client::NodeClient, rest::layout::LayoutNode};
+use triton_api::{ProblemType, rest::layout::LayoutNode};
+use triton_client::{Caller, NodeClient};
 use triton_http::{ApiError, rate_limit::RateLimit};
 
 use crate::{

@@ -4,10 +4,8 @@ use std::{io, net::SocketAddr, path::Path, sync::Arc, time::Duration};
 
 use thiserror::Error;
 use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
-use triton_api::{
-    NodeId,
-    client::{Caller, ClientError},
-};
+use triton_api::NodeId;
+use triton_client::{Caller, ClientError};
 use triton_http::{
     Service,
     monitoring::trace,

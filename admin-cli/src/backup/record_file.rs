@@ -14,9 +14,10 @@ use tokio::{
 use tokio_util::io::StreamReader;
 use triton_api::{
     BlobHash, RecordKind,
-    metadata::{BACKUP_FORMAT, MetadataFileError, MetadataHeader, MetadataRecord, Reader, Writer},
+    metadata::{BACKUP_FORMAT, MetadataFileError, MetadataHeader, MetadataRecord, Writer},
     rest::backup::{BackupFile, BackupQuery},
 };
+use triton_client::MetadataReader;
 
 use super::{
     content::{ContentReader, ContentWriter, UNREADABLE},
@@ -181,7 +182,7 @@ impl RecordFile {
         Ok((file.into_inner(), hasher.finalize().into()))
     }
 
-    async fn reader(&mut self) -> Result<Reader<BufReader<&mut File>>, Failure> {
+    async fn reader(&mut self) -> Result<MetadataReader<BufReader<&mut File>>, Failure> {
         self.file.seek(SeekFrom::Start(0)).await.map_err(unwritable)?;
         Ok(open(&mut self.file).await.map_err(unreadable)?.1)
     }
@@ -189,8 +190,8 @@ impl RecordFile {
 
 async fn open<R: AsyncRead + Unpin + Send>(
     source: R,
-) -> Result<(MetadataHeader, Reader<BufReader<R>>), MetadataFileError> {
-    Reader::open_as(BufReader::with_capacity(BUFFER_BYTES, source), BACKUP_FORMAT).await
+) -> Result<(MetadataHeader, MetadataReader<BufReader<R>>), MetadataFileError> {
+    MetadataReader::open_as(BufReader::with_capacity(BUFFER_BYTES, source), BACKUP_FORMAT).await
 }
 
 /// The file that a record describes, if it does. Its path must lie in the folder of its video.

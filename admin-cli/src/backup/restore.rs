@@ -9,9 +9,9 @@ use serde::Serialize;
 use tokio_util::io::ReaderStream;
 use triton_api::{
     ProblemType,
-    client::ClientError,
     rest::backup::{BackupFile, RestoreQuery, Restored},
 };
+use triton_client::ClientError;
 
 use super::{
     counted,

@@ -4,9 +4,9 @@ use std::path::Path;
 
 use triton_api::{
     ProblemType,
-    client::ClientError,
     rest::account::{CreatedToken, Credentials, SessionInfo, TOKEN_PREFIX},
 };
+use triton_client::ClientError;
 
 use crate::{
     connection::Session,

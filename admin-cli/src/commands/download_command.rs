@@ -9,7 +9,8 @@ use std::{
 
 use clap::Args;
 use serde_json::json;
-use triton_api::{VideoId, client::Download, rest::library::DOWNLOAD_SELECTION_MAX};
+use triton_api::{VideoId, rest::library::DOWNLOAD_SELECTION_MAX};
+use triton_client::Download;
 
 use crate::{connection::Session, failure::Failure, progress_bar, quantities, table::plain};
 

@@ -5,12 +5,12 @@ use std::time::Duration;
 use clap::{ArgGroup, Subcommand};
 use triton_api::{
     VideoId,
-    client::ClientError,
     rest::{
         slides::{Slides, SlidesState},
         video::{Video, VideoPatch, VideoState},
     },
 };
+use triton_client::ClientError;
 
 use super::transcribe_command::change_all;
 use crate::{

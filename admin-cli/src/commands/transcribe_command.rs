@@ -6,12 +6,12 @@ use clap::{ArgGroup, Args};
 use serde::Serialize;
 use triton_api::{
     Language, ProblemType, VideoId,
-    client::ClientError,
     rest::{
         transcription::{NewTranscription, Transcription, TranscriptionState},
         video::{Video, VideoQuery, VideoState},
     },
 };
+use triton_client::ClientError;
 
 use super::video_command;
 use crate::{

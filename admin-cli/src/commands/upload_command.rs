@@ -6,9 +6,9 @@ use clap::Args;
 use jiff::Timestamp;
 use triton_api::{
     CollectionId, ProblemType,
-    client::{ClientError, UploadDetails, UploadTarget},
     rest::video::{Video, VideoState, Visibility},
 };
+use triton_client::{ClientError, UploadDetails, UploadTarget};
 
 use super::video_command::{self, VisibilityName};
 use crate::{

@@ -14,11 +14,10 @@ use std::{
 
 use clap::{Arg, Command};
 use triton_api::{
-    CollectionId, CommentId, LinkId, PlatformId, ProblemType, StreamId, TokenId, VideoId, WebhookId,
-    client::{ClientError, WebClient},
-    id::ParseIdError,
+    CollectionId, CommentId, LinkId, PlatformId, ProblemType, StreamId, TokenId, VideoId, WebhookId, id::ParseIdError,
     rest::stream::StreamQuery,
 };
+use triton_client::{ClientError, WebClient};
 
 use self::address::{Kind, Reference};
 use crate::{failure::Failure, quantities};

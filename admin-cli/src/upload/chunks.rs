@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use reqwest::Body;
-use triton_api::{ProblemType, VideoId, client::ClientError};
+use triton_api::{ProblemType, VideoId};
+use triton_client::ClientError;
 
 use super::{
     Upload,

@@ -14,11 +14,8 @@ use std::{
 use futures_util::{TryStreamExt as _, stream};
 use indicatif::ProgressBar;
 use reqwest::{Body, multipart};
-use triton_api::{
-    BlobHash, VideoId,
-    client::{ClientError, UploadTarget},
-    rest::video::Video,
-};
+use triton_api::{BlobHash, VideoId, rest::video::Video};
+use triton_client::{ClientError, UploadTarget};
 
 use self::{
     checkpoint::CheckpointFile,

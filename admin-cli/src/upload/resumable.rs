@@ -4,9 +4,9 @@ use std::io;
 
 use triton_api::{
     BlobHash, ProblemType, VideoId,
-    client::ClientError,
     rest::video::{Video, VideoState},
 };
+use triton_client::ClientError;
 
 use super::{
     SendError, Upload,

@@ -16,11 +16,8 @@ use bytes::Bytes;
 use futures_util::future::{BoxFuture, try_join_all};
 use tokio::sync::watch;
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
-use triton_api::{
-    BlobHash, BlobKey, Epoch,
-    client::{Caller, NodeClient},
-    rest::layout::LayoutRecord,
-};
+use triton_api::{BlobHash, BlobKey, Epoch, rest::layout::LayoutRecord};
+use triton_client::{Caller, NodeClient};
 use triton_ring::{Ring, RingLimits};
 use triton_testkit::{StorageNode, content};
 

@@ -14,12 +14,12 @@ use tokio::{
 use tokio_util::sync::CancellationToken;
 use triton_api::{
     BlobKey,
-    client::{NodeClient, WebClient},
     rest::{
         cluster::NewNode,
         rebalance::{ApplyRequest, FinishedRebalance, RebalancePhase},
     },
 };
+use triton_client::{NodeClient, WebClient};
 use triton_testkit::{StorageNode, WebService};
 
 use crate::{

@@ -8,13 +8,13 @@ use serde_json::{Value, json};
 use tokio::time::{Instant, sleep_until};
 use triton_api::{
     VideoId,
-    client::{Caller, WebClient},
     rest::{
         editing::TimeRange,
         statistics::{PlayReport, route},
         video::VideoQuery,
     },
 };
+use triton_client::{Caller, WebClient};
 use triton_testkit::WebService;
 
 use crate::{

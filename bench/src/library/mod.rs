@@ -16,9 +16,9 @@ use tokio::sync::watch;
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_api::{
     BlobHash, BlobKey, Generation, UserId, VideoId,
-    client::{Caller, WebClient},
     metadata::{ImportQuery, MetadataHeader, Writer},
 };
+use triton_client::{Caller, WebClient};
 use triton_records::{CaptionRecord, RecordKey, VideoRecord};
 use triton_ring::{Ring, RingLimits};
 

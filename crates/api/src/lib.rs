@@ -1,26 +1,17 @@
-//! The HTTP interfaces of TritonTube: ids, paths, REST types, problems and typed clients.
+//! The HTTP interfaces of TritonTube: paths, REST types, problems and signatures. The ids in them come from `triton-ids`.
 //!
 //! Servers, clients and the OpenAPI documents all use the types of this crate, so they cannot contradict each other.
-//! The crate contains no server, database or file system code.
+//! The crate performs no I/O. `triton-client` has the clients.
 
 // The comments on these types become the API documents.
 #![warn(missing_docs)]
 
-// All programs wait for this crate, so nobody gets their many errors instead.
-#[cfg(not(target_os = "linux"))]
-compile_error!("TritonTube needs Linux: on this system, run its container, as docs/run/install.md explains.");
-
-pub mod blob;
 pub mod byte_size;
 pub mod checksum;
-pub mod client;
 pub mod clock;
-pub mod id;
 pub mod json_object;
-pub mod language;
 pub mod local_time;
 pub mod metadata;
-pub mod node_authority;
 pub mod password_file;
 pub mod personal_data;
 pub mod range;
@@ -40,6 +31,7 @@ pub use language::Language;
 pub use record_kind::RecordKind;
 pub use refusal::Refusal;
 pub use rest::problem::{Problem, ProblemType};
+pub use triton_ids::{blob, id, language};
 pub use unknown_fields::UnknownFields;
 
 use serde::{Deserialize, Serialize};

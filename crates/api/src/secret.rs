@@ -156,7 +156,7 @@ impl ClusterSecret {
     }
 
     /// Each accepted secret on its own, beginning with the one that signs.
-    pub(crate) fn accepted(&self) -> impl Iterator<Item = Self> {
+    pub fn accepted(&self) -> impl Iterator<Item = Self> {
         iter::once(self.key).chain(self.second_key).map(|key| Self { key, second_key: None })
     }
 
@@ -193,8 +193,8 @@ impl ClusterSecret {
         Ok(Signature { id, scope: SignedScope::parse(nonce) })
     }
 
-    /// The private key of the [`NodeAuthority`](crate::node_authority::NodeAuthority).
-    pub(crate) fn authority_seed(&self) -> [u8; 32] {
+    /// The private key of the certificate authority of the storage nodes.
+    pub fn authority_seed(&self) -> [u8; 32] {
         blake3::derive_key("tritontube 2026-12 storage node certificate authority", &self.key)
     }
 

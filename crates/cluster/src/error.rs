@@ -1,10 +1,11 @@
 //! The errors of the cluster control.
 
 use thiserror::Error;
-use triton_api::{Epoch, NodeId, NodeUrl, ProblemType, client::ClientError};
+use triton_api::{Epoch, NodeId, NodeUrl, ProblemType};
 use triton_http::ApiError;
 use triton_placement::PlacementError;
 
+use triton_client::ClientError;
 use triton_metadata::{journal::JournalError, store::StoreError};
 
 /// The reasons why the cluster cannot start.

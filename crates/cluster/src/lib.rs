@@ -39,7 +39,8 @@ use std::sync::Arc;
 use futures_util::future::BoxFuture;
 use tokio::sync::{Mutex, watch};
 use tokio_util::sync::CancellationToken;
-use triton_api::{NodeUrl, client::Caller, rest::layout::LayoutRecord};
+use triton_api::{NodeUrl, rest::layout::LayoutRecord};
+use triton_client::Caller;
 use triton_http::{
     background::{self, BackgroundWork},
     rate_limit::RateLimit,

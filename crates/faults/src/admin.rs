@@ -7,14 +7,12 @@ use std::{
 };
 
 use rand::{Rng, rngs::StdRng, seq::IndexedRandom};
-use triton_api::{
-    client::{ClientError, WebClient},
-    rest::{
-        cluster::{NewNode, Node, NodeChange},
-        layout::NodeState,
-        rebalance::{ApplyRequest, RebalancePhase},
-    },
+use triton_api::rest::{
+    cluster::{NewNode, Node, NodeChange},
+    layout::NodeState,
+    rebalance::{ApplyRequest, RebalancePhase},
 };
+use triton_client::{ClientError, WebClient};
 
 use crate::{counts::ADMIN, fleet::StorageAddress, test_run::Run};
 

@@ -8,13 +8,13 @@ use std::{
 
 use triton_api::{
     BlobHash, BlobKey, NodeId, PartitionId,
-    client::{ClientError, NodeClient, WebClient},
     rest::{
         layout::{Layout, LayoutRecord, NodeState},
         rebalance::RebalancePhase,
         storage::PartitionDigest,
     },
 };
+use triton_client::{ClientError, NodeClient, WebClient};
 
 use crate::{guarantee::Violation, test_run::Run};
 

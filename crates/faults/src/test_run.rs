@@ -12,9 +12,9 @@ use reqwest::header::{self, HeaderMap, HeaderValue};
 use tokio_util::sync::CancellationToken;
 use triton_api::{
     ProblemType,
-    client::{Caller, NodeClient, WebClient},
     rest::account::{Credentials, NewUser, Role},
 };
+use triton_client::{Caller, NodeClient, WebClient};
 
 use crate::{
     counts::Counts,

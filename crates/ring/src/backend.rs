@@ -8,12 +8,12 @@ use tokio::{sync::watch, time::Instant};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_api::{
     BlobKey, PartitionId,
-    client::Caller,
     rest::{
         layout::LayoutRecord,
         storage::{BLOB_BYTES_MAX, BlobReceipt},
     },
 };
+use triton_client::Caller;
 
 use crate::{
     BlobHead, DegradedMark, DegradedSnapshot, NodeRing, PeerHealth, RingCounters, RingError, RingLimits, RingRead,

@@ -7,7 +7,8 @@ use std::{
 
 use futures_util::{StreamExt, future::BoxFuture, stream::FuturesUnordered};
 use tokio::time::{Instant, sleep_until, timeout_at};
-use triton_api::{BlobKey, NodeId, PartitionId, client::ClientError};
+use triton_api::{BlobKey, NodeId, PartitionId};
+use triton_client::ClientError;
 use triton_placement::partition_of;
 
 use super::{NodeRing, deadline, degraded::DegradedPartition, error::RingError, write::RoundError};

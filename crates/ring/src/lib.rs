@@ -43,7 +43,8 @@ use tokio::{
     time::{Instant, timeout_at},
 };
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
-use triton_api::{Epoch, client::Caller, rest::layout::LayoutRecord};
+use triton_api::{Epoch, rest::layout::LayoutRecord};
+use triton_client::Caller;
 
 use self::degraded::DegradedSet;
 pub use self::{

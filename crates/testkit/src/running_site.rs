@@ -8,9 +8,9 @@ use std::{
 use tempfile::TempDir;
 use triton_api::{
     NodeUrl, VideoId,
-    client::{NodeClient, WebClient},
     rest::video::{Video, VideoQuery, VideoState},
 };
+use triton_client::{NodeClient, WebClient};
 
 use crate::{caller, free_port};
 

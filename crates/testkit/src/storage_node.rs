@@ -8,11 +8,8 @@ use std::{
 
 use bytes::Bytes;
 use tempfile::TempDir;
-use triton_api::{
-    NodeId, NodeUrl,
-    client::{Caller, NodeClient},
-    rest::layout::LayoutNode,
-};
+use triton_api::{NodeId, NodeUrl, rest::layout::LayoutNode};
+use triton_client::{Caller, NodeClient};
 
 use crate::{Process, Program, free_port};
 

@@ -1,7 +1,8 @@
 //! TLS on the node's usual port, and the refusal of plain requests.
 
 use axum::Router;
-use triton_api::{ProblemType, node_authority::NodeAuthority, secret::ClusterSecret};
+use triton_api::{ProblemType, secret::ClusterSecret};
+use triton_client::node_authority::NodeAuthority;
 use triton_http::{
     ApiError, Service,
     server::{

@@ -124,7 +124,8 @@ mod tests {
 
     use axum::body::Body;
     use tower::ServiceExt as _;
-    use triton_api::{Page, client::Caller, rest::storage::PartitionDigest};
+    use triton_api::{Page, rest::storage::PartitionDigest};
+    use triton_client::Caller;
     use triton_http::rate_limit::RateLimit;
 
     use super::*;

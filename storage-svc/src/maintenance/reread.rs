@@ -10,7 +10,8 @@ use std::{
 use futures_util::StreamExt as _;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
-use triton_api::{BlobKey, client::NodeClient};
+use triton_api::BlobKey;
+use triton_client::NodeClient;
 use triton_http::background::BackgroundWork;
 
 use crate::{

@@ -8,7 +8,7 @@ use std::{pin::Pin, time::Duration};
 use bytes::{Buf as _, Bytes};
 use futures_util::{Stream, StreamExt as _, stream};
 use thiserror::Error;
-use triton_api::client::ClientError;
+use triton_client::ClientError;
 
 /// The most bytes of a blob in one part.
 pub(super) const PART_BYTES_MAX: u32 = 1024 * 1024;

@@ -15,12 +15,12 @@ use thiserror::Error;
 use tokio::time::timeout;
 use triton_api::{
     BlobKey, Epoch, NodeId, NodeUrl, Page, PartitionId,
-    client::{ClientError, NodeClient},
     rest::{
         layout::LayoutNode,
         storage::{InventoryEntry, PullReport, PullRequest, Tombstone, batch::BatchRead},
     },
 };
+use triton_client::{ClientError, NodeClient};
 use triton_http::MigrationStep;
 
 use super::{

@@ -19,12 +19,12 @@ use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use triton_api::{
     BlobHash, PartitionId,
-    client::{ClientError, NodeClient},
     rest::{
         layout::{LayoutNode, NodeState},
         storage::{Tombstone, TombstoneDigest},
     },
 };
+use triton_client::{ClientError, NodeClient};
 use triton_http::background::BackgroundWork;
 
 use crate::{

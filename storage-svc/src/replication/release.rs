@@ -11,12 +11,12 @@ use futures_util::{StreamExt, TryStreamExt, future, stream};
 use thiserror::Error;
 use triton_api::{
     BlobHash, BlobKey, Epoch, NodeId, PartitionId,
-    client::{ClientError, NodeClient},
     rest::{
         layout::LayoutRecord,
         storage::{InventoryEntry, ReleaseReport, ReleaseRequest, batch::ConfirmRequest},
     },
 };
+use triton_client::{ClientError, NodeClient};
 use triton_http::MigrationStep;
 
 use crate::{

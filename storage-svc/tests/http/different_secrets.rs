@@ -5,9 +5,9 @@ use storage_svc::Config;
 use tokio::{io::AsyncWriteExt as _, net::TcpListener};
 use triton_api::{
     NodeUrl, Problem, ProblemType,
-    client::{Caller, ClientError, NodeClient},
     secret::{ClusterSecret, SIGNATURE_HEADER, SignedScope},
 };
+use triton_client::{Caller, ClientError, NodeClient};
 
 use crate::Node;
 

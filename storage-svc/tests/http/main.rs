@@ -15,11 +15,8 @@ use bytes::Bytes;
 use storage_svc::{Config, Running, serve};
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
-use triton_api::{
-    BlobHash, BlobKey, Epoch, NodeUrl, PartitionId,
-    client::{Caller, NodeClient},
-    rest::layout::LayoutNode,
-};
+use triton_api::{BlobHash, BlobKey, Epoch, NodeUrl, PartitionId, rest::layout::LayoutNode};
+use triton_client::{Caller, NodeClient};
 
 /// A node with its own directory.
 struct Node {

@@ -10,12 +10,12 @@ use std::{
 
 use triton_api::{
     NodeId, ProblemType,
-    client::ClientError,
     rest::{
         layout::{Layout, LayoutRecord, PARTITIONS},
         storage::{PullReport, PullRequest, ReleaseReport, ReleaseRequest},
     },
 };
+use triton_client::ClientError;
 use triton_testkit::content;
 
 use super::*;

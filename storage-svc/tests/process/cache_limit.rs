@@ -2,7 +2,8 @@
 
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
-use triton_api::{BlobHash, BlobKey, Epoch, client::NodeClient};
+use triton_api::{BlobHash, BlobKey, Epoch};
+use triton_client::NodeClient;
 use triton_testkit::{StorageNode, content};
 
 use super::trace::traced;

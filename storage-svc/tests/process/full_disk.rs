@@ -7,7 +7,8 @@
 use std::{collections::BTreeMap, path::Path};
 
 use futures_util::{StreamExt as _, TryStreamExt as _, future::join_all};
-use triton_api::{BlobHash, BlobKey, Epoch, ProblemType, client::NodeClient, rest::storage::DiskState};
+use triton_api::{BlobHash, BlobKey, Epoch, ProblemType, rest::storage::DiskState};
+use triton_client::NodeClient;
 use triton_testkit::{SmallDisk, StorageNode, content, eventually};
 
 use super::{

@@ -3,7 +3,8 @@
 use std::time::{Duration, Instant};
 
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-use triton_api::{BlobHash, BlobKey, Epoch, client::NodeClient, rest::layout::LayoutRecord};
+use triton_api::{BlobHash, BlobKey, Epoch, rest::layout::LayoutRecord};
+use triton_client::NodeClient;
 use triton_testkit::{Cluster, StorageNode, content, eventually};
 
 use super::{DEADLINE, trace::traced};

@@ -10,7 +10,8 @@ use std::{
 
 use futures_util::TryStreamExt as _;
 use tokio::{sync::mpsc, task::JoinSet};
-use triton_api::{BlobHash, BlobKey, Epoch, client::NodeClient};
+use triton_api::{BlobHash, BlobKey, Epoch};
+use triton_client::NodeClient;
 use triton_testkit::{StorageNode, content, eventually};
 
 use super::DEADLINE;

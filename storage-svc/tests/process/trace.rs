@@ -2,7 +2,8 @@
 
 use std::{fs, path::Path};
 
-use triton_api::{BlobHash, BlobKey, Epoch, ProblemType, client::NodeClient, rest::storage::DiskState};
+use triton_api::{BlobHash, BlobKey, Epoch, ProblemType, rest::storage::DiskState};
+use triton_client::NodeClient;
 use triton_testkit::{Program, StorageNode, content, eventually};
 
 use super::DEADLINE;

@@ -2,9 +2,9 @@
 
 use thiserror::Error;
 use triton_accounts::single_sign_on::ProviderError;
-use triton_api::client::ClientError;
 use triton_http::{error_chain, server::listener::BindError, signature::SecretError};
 
+use triton_client::ClientError;
 use triton_media::{PipelineError, sandbox::SandboxError};
 use triton_metadata::{journal::EtcdError, store::StoreError};
 

@@ -4,7 +4,8 @@ use std::{sync::Arc, time::Duration};
 
 use tokio::time::{Instant, sleep};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
-use triton_api::{NodeUrl, client::Caller, rest::backup::disk_id, secret::ClusterSecret};
+use triton_api::{NodeUrl, rest::backup::disk_id, secret::ClusterSecret};
+use triton_client::Caller;
 use triton_cluster::{
     Cluster,
     in_s3::{StorageRecord, ownership},

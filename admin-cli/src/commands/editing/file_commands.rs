@@ -3,7 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use triton_api::{VideoId, client::UploadTarget, rest::editing::VideoFiles};
+use triton_api::{VideoId, rest::editing::VideoFiles};
+use triton_client::UploadTarget;
 
 use crate::{
     connection::Session,

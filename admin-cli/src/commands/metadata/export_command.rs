@@ -8,7 +8,8 @@ use tokio::{
     io::{AsyncWrite, AsyncWriteExt, BufReader, BufWriter},
 };
 use tokio_util::io::StreamReader;
-use triton_api::metadata::{MetadataFileError, MetadataTrailer, Reader};
+use triton_api::metadata::{MetadataFileError, MetadataTrailer};
+use triton_client::MetadataReader;
 
 use crate::{connection::Session, failure::Failure};
 
@@ -41,7 +42,7 @@ async fn receive(
     let lines = session.client.export_metadata(people).await?.map_err(io::Error::other);
     let bar = super::spinner("Exporting");
     let (_, mut reader) =
-        Reader::open(BufReader::new(StreamReader::new(lines))).await.map_err(|error| unusable(&error))?;
+        MetadataReader::open(BufReader::new(StreamReader::new(lines))).await.map_err(|error| unusable(&error))?;
     out.write_all(reader.line()).await.map_err(&unwritable)?;
     loop {
         let more = reader.next().await.map_err(|error| unusable(&error))?.is_some();

@@ -14,8 +14,9 @@ use tokio::{
 use tokio_util::io::{InspectReader, ReaderStream};
 use triton_api::{
     BlobHash,
-    metadata::{ImportQuery, MetadataImport, Reader},
+    metadata::{ImportQuery, MetadataImport},
 };
+use triton_client::MetadataReader;
 
 use crate::{connection::Session, failure::Failure, progress_bar};
 
@@ -57,7 +58,7 @@ async fn check(file: &mut File) -> Result<BlobHash, triton_api::metadata::Metada
     let file = InspectReader::new(file, |bytes| {
         hasher.update(bytes);
     });
-    let (_, mut reader) = Reader::open(BufReader::with_capacity(CHUNK_BYTES, file)).await?;
+    let (_, mut reader) = MetadataReader::open(BufReader::with_capacity(CHUNK_BYTES, file)).await?;
     while reader.next().await?.is_some() {
         bar.set_position(reader.records());
     }

@@ -10,7 +10,8 @@ mod videos;
 use std::{collections::HashSet, time::Duration};
 
 use indicatif::ProgressBar;
-use triton_api::{ProblemType, VideoId, client::ClientError, rest::account::User};
+use triton_api::{ProblemType, VideoId, rest::account::User};
+use triton_client::ClientError;
 
 use self::history::History;
 use super::{

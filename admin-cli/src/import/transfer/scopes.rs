@@ -2,9 +2,9 @@
 
 use triton_api::{
     ProblemType,
-    client::ClientError,
     rest::{account::Role, collection::NewCollection, library::FileIdentity},
 };
+use triton_client::ClientError;
 
 use super::Transfer;
 use crate::failure::Failure;

@@ -2,11 +2,8 @@
 
 use std::sync::Arc;
 
-use triton_api::{
-    BlobHash,
-    client::{ClientError, UploadDetails, UploadTarget},
-    rest::video::Video,
-};
+use triton_api::{BlobHash, rest::video::Video};
+use triton_client::{ClientError, UploadDetails, UploadTarget};
 
 use super::{StepError, Transfer};
 use crate::{

@@ -8,13 +8,13 @@ use std::{
 use bytes::Bytes;
 use triton_api::{
     BlobHash, Language, VideoId,
-    client::UploadDetails,
     rest::{
         caption::{CAPTION_BYTES_MAX, CaptionKind, CaptionOrigin},
         library::{FileIdentity, HASHED_PART_BYTES, PART_HASHES_MAX},
         video::{Video, VideoPatch, VideoQuery, VideoState},
     },
 };
+use triton_client::UploadDetails;
 
 use super::{StepError, Transfer, history::Step, if_found};
 use crate::{

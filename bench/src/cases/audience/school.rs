@@ -11,10 +11,8 @@ use tokio::{
     process::{Child, Command},
     time::sleep,
 };
-use triton_api::{
-    UserId,
-    client::{Caller, WebClient},
-};
+use triton_api::UserId;
+use triton_client::{Caller, WebClient};
 use triton_testkit::{Program, WebService, clips, eventually, rtmp_argument};
 
 use crate::{

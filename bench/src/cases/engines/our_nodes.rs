@@ -8,10 +8,8 @@ use tokio_util::{
     sync::{CancellationToken, DropGuard},
     task::TaskTracker,
 };
-use triton_api::{
-    client::Caller,
-    rest::{cluster::NewNode, layout::LayoutRecord, rebalance::ApplyRequest},
-};
+use triton_api::rest::{cluster::NewNode, layout::LayoutRecord, rebalance::ApplyRequest};
+use triton_client::Caller;
 use triton_ring::{Ring, RingLimits};
 use triton_testkit::{Process, StorageNode, WebService};
 

@@ -52,7 +52,7 @@ impl Order {
 }
 
 /// Returns true if a text has the form of a key.
-pub(super) fn is_key(key: &str) -> bool {
+pub fn is_key(key: &str) -> bool {
     let has_kind = key.find('/').is_some_and(|slash| slash > 0);
     key.len() <= KEY_BYTES_MAX && has_kind && key.bytes().all(|byte| byte.is_ascii_graphic())
 }

@@ -9,16 +9,15 @@
 //! ```
 //!
 //! The first line identifies the file and its origin. The last line has the number of records and the BLAKE3 hash of
-//! all bytes before it, so that a cut or altered file is detected. Only [`Writer`] and [`Reader`] know the format.
+//! all bytes before it, so that a cut or altered file is detected. Only [`Writer`] and the `MetadataReader` of
+//! `triton-client` know the format.
 
 mod error;
 mod metadata_line;
-mod metadata_reader;
 mod metadata_writer;
 
 pub use error::MetadataFileError;
-pub use metadata_line::{MetadataHeader, MetadataRecord, MetadataTrailer, Order};
-pub use metadata_reader::Reader;
+pub use metadata_line::{MetadataHeader, MetadataRecord, MetadataTrailer, Order, is_key};
 pub use metadata_writer::Writer;
 
 use serde::{Deserialize, Serialize};

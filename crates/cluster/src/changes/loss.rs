@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use futures_util::{StreamExt, stream};
 use triton_api::{
     BlobKey, NodeId, Page, PartitionId, VideoId,
-    client::NodeClient,
     rest::{
         backup::BackupFile,
         layout::{Layout, LayoutNode, LayoutRecord, NodeState},
         rebalance::{LossQuery, LostBlob},
     },
 };
+use triton_client::NodeClient;
 use triton_placement::partition_of;
 use triton_records::VideoRecord;
 

@@ -3,13 +3,13 @@
 use futures_util::future::try_join_all;
 use triton_api::{
     NodeUrl,
-    client::NodeClient,
     rest::{
         feature::Feature,
         layout::{LayoutNode, NodeState},
         storage::NodeInfo,
     },
 };
+use triton_client::NodeClient;
 
 use crate::{Cluster, error::ClusterError};
 

@@ -11,12 +11,12 @@ use std::sync::Arc;
 use tokio::sync::watch;
 use triton_api::{
     Epoch,
-    client::Caller,
     rest::{
         cluster::{self, BucketStatus},
         rebalance::RebalancePhase,
     },
 };
+use triton_client::Caller;
 use triton_metadata::{journal::Journal, membership::Membership, store::Store};
 use triton_ring::bucket::Bucket;
 

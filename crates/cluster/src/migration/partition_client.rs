@@ -9,13 +9,13 @@ use thiserror::Error;
 use tokio_util::sync::CancellationToken;
 use triton_api::{
     BlobKey, Epoch, NodeId, PartitionId,
-    client::{Caller, ClientError, NodeClient},
     rest::{
         cluster::NodeHealth,
         layout::LayoutRecord,
         storage::{PullRequest, ReleaseReport, ReleaseRequest},
     },
 };
+use triton_client::{Caller, ClientError, NodeClient};
 use triton_http::{MigrationStep, rate_limit::RateLimit};
 
 use super::{

@@ -10,13 +10,13 @@ use futures_util::{StreamExt, stream};
 use tokio::time::timeout;
 use triton_api::{
     NodeId, ProblemType,
-    client::{Caller, ClientError, NodeClient},
     rest::{
         cluster::NodeHealth,
         layout::{LayoutNode, LayoutRecord},
         storage::{DiskState, NodeInfo, PartitionDigest},
     },
 };
+use triton_client::{Caller, ClientError, NodeClient};
 use triton_http::MigrationStep;
 
 use super::node_health::{HealthBoard, Miss, PROBE_TIMEOUT};

@@ -6,9 +6,9 @@ use futures_util::future::join_all;
 use tokio::time::{Instant, timeout_at};
 use triton_api::{
     NodeId, NodeUrl,
-    client::{Caller, ClientError, NodeClient},
     rest::layout::{LayoutNode, LayoutRecord},
 };
+use triton_client::{Caller, ClientError, NodeClient};
 use triton_metadata::{
     journal::{Change, Expect, JournalError},
     store::Stored,

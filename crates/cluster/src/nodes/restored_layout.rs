@@ -9,12 +9,12 @@ use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use triton_api::{
     Epoch, NodeId,
-    client::NodeClient,
     rest::{
         cluster::NodeHealth,
         layout::{LayoutNode, LayoutRecord, NodeState},
     },
 };
+use triton_client::NodeClient;
 use triton_http::background::BackgroundWork;
 use triton_metadata::journal::Change;
 use triton_records::RecordKey;

@@ -8,9 +8,9 @@ use std::{
 use tokio_util::sync::CancellationToken;
 use triton_api::{
     BlobKey, NodeId, PartitionId, VideoId,
-    client::{ClientError, NodeClient},
     rest::{layout::LayoutRecord, storage::DiskState},
 };
+use triton_client::{ClientError, NodeClient};
 
 use super::{CANDIDATES_MAX, Copies, OrphanError, millis, references::References};
 use crate::{Cluster, migration::fence::is_marked_down};

@@ -34,12 +34,12 @@ use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use triton_api::{
     BlobKey, Epoch, NodeId,
-    client::{ClientError, NodeClient},
     rest::{
         layout::LayoutRecord,
         storage::{ORPHANS_MAX, OrphanRequest},
     },
 };
+use triton_client::{ClientError, NodeClient};
 use triton_http::background::BackgroundWork;
 use triton_metadata::{
     journal::{Change, Expect, JournalError},

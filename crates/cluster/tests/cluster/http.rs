@@ -2,12 +2,12 @@
 
 use triton_api::{
     NodeId, ProblemType,
-    client::{ClientError, WebClient},
     rest::{
         cluster::NewNode,
         rebalance::{ApplyRequest, RebalancePhase},
     },
 };
+use triton_client::{ClientError, WebClient};
 use triton_testkit::caller;
 
 use crate::test_cluster::{WebService, quick_settings, start_nodes, urls};

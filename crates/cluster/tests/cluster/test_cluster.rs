@@ -15,13 +15,13 @@ use tokio::task::JoinHandle;
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_api::{
     BlobHash, BlobKey, NodeId, NodeUrl, PartitionId,
-    client::NodeClient,
     rest::{
         cluster::Worker,
         feature::Feature,
         rebalance::{Rebalance, RebalancePhase, RebalancePlan},
     },
 };
+use triton_client::NodeClient;
 use triton_cluster::{Cluster, ClusterSettings};
 use triton_metadata::{
     journal::{Journal, SqliteJournal},

@@ -4,7 +4,8 @@ use std::time::{Duration, Instant};
 
 use rand::{Rng, rngs::StdRng};
 use tokio::time::timeout;
-use triton_api::{BlobHash, BlobKey, client::ClientError};
+use triton_api::{BlobHash, BlobKey};
+use triton_client::ClientError;
 use triton_ring::{Ring, RingError};
 
 use super::{

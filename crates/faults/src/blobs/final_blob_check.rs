@@ -3,11 +3,8 @@
 use std::{collections::BTreeMap, time::Duration};
 
 use futures_util::{StreamExt as _, stream};
-use triton_api::{
-    BlobHash, NodeId,
-    client::{ClientError, NodeClient},
-    rest::layout::LayoutRecord,
-};
+use triton_api::{BlobHash, NodeId, rest::layout::LayoutRecord};
+use triton_client::{ClientError, NodeClient};
 use triton_placement::partition_of;
 use triton_ring::Ring;
 

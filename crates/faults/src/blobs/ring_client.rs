@@ -11,10 +11,8 @@ use tokio_util::{
     sync::{CancellationToken, DropGuard},
     task::{AbortOnDropHandle, TaskTracker},
 };
-use triton_api::{
-    client::{Caller, NodeClient},
-    rest::layout::LayoutRecord,
-};
+use triton_api::rest::layout::LayoutRecord;
+use triton_client::{Caller, NodeClient};
 use triton_ring::{Ring, RingLimits};
 
 use super::expected_blobs::BlobRun;

@@ -5,9 +5,9 @@ use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use rand::{SeedableRng, rngs::StdRng};
 use triton_api::{
     BlobHash, VideoId,
-    client::ClientError,
     rest::video::{Video, VideoState, route},
 };
+use triton_client::ClientError;
 
 use crate::{
     guarantee::Violation,

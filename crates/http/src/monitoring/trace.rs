@@ -148,7 +148,7 @@ impl InheritedIds {
 }
 
 /// Adds the request id and the trace context of the current operation to an outgoing request. Without a current
-/// request, the id is new. Pass this function to `triton_api::client::Caller::new`.
+/// request, the id is new. Pass this function to `triton_client::Caller::new`.
 pub fn outgoing(headers: &mut HeaderMap) {
     let current = InheritedIds::current();
     let id = current.as_ref().and_then(|ids| ids.request).unwrap_or_else(RequestId::generate);

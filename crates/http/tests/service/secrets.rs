@@ -2,11 +2,8 @@ use std::fs;
 
 use axum::{Router, routing::get};
 use clap::Parser;
-use triton_api::{
-    client::{Caller, WebClient},
-    rest::cluster::NewNode,
-    secret::ClusterSecret,
-};
+use triton_api::{rest::cluster::NewNode, secret::ClusterSecret};
+use triton_client::{Caller, WebClient};
 use triton_http::signature::{self, SecretArgs, SecretError, SignatureCheck};
 
 use crate::Service;

@@ -1,6 +1,7 @@
 //! Classifies the errors of storage nodes.
 
-use triton_api::{ProblemType, client::ClientError};
+use triton_api::ProblemType;
+use triton_client::ClientError;
 
 /// An error of a node, classified by its consequence.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

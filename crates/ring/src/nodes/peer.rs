@@ -15,11 +15,8 @@ use tokio::{
     time::{Instant, sleep_until, timeout},
 };
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
-use triton_api::{
-    NodeId, NodeUrl,
-    client::{Caller, NodeClient},
-    rest::layout::LayoutRecord,
-};
+use triton_api::{NodeId, NodeUrl, rest::layout::LayoutRecord};
+use triton_client::{Caller, NodeClient};
 
 use super::{
     circuit_breaker::{Breaker, Circuit},

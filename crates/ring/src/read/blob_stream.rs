@@ -10,11 +10,8 @@ use std::{
 use bytes::Bytes;
 use futures_util::{StreamExt, stream, stream::BoxStream};
 use tokio::time::{Instant, timeout};
-use triton_api::{
-    BlobHash, BlobKey,
-    checksum::BlockSums,
-    client::{BlobRead, ClientError},
-};
+use triton_api::{BlobHash, BlobKey, checksum::BlockSums};
+use triton_client::{BlobRead, ClientError};
 use triton_placement::partition_of;
 
 use super::{

@@ -11,10 +11,8 @@ use std::{ops::Range, sync::Arc};
 
 use futures_util::future::BoxFuture;
 use http::StatusCode;
-use triton_api::{
-    BlobHash, BlobKey,
-    client::{BlobRead, ClientError, NodeClient},
-};
+use triton_api::{BlobHash, BlobKey};
+use triton_client::{BlobRead, ClientError, NodeClient};
 
 use super::{NodeRing, error::RingError};
 use blob_stream::{Reader, RingStream, Verification};

@@ -8,10 +8,8 @@ use std::{
 
 use futures_util::{StreamExt, future::BoxFuture, stream::FuturesUnordered};
 use tokio::time::{Instant, sleep_until, timeout_at};
-use triton_api::{
-    BlobKey, NodeId, PartitionId, ProblemType,
-    client::{ClientError, NodeClient},
-};
+use triton_api::{BlobKey, NodeId, PartitionId, ProblemType};
+use triton_client::{ClientError, NodeClient};
 use triton_placement::partition_of;
 
 use super::{

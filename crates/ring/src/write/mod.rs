@@ -16,9 +16,9 @@ use tokio::{
 use tracing::Instrument as _;
 use triton_api::{
     BlobHash, BlobKey, Epoch, NodeId, PartitionId, ProblemType,
-    client::{ClientError, NodeClient},
     rest::{layout::LayoutRecord, storage::BlobReceipt},
 };
+use triton_client::{ClientError, NodeClient};
 use triton_placement::partition_of;
 
 use super::{NodeRing, deadline, degraded::DegradedPartition, error::RingError};

@@ -1,10 +1,7 @@
 //! A server closes an idle connection just when the next request arrives.
 
-use triton_api::{
-    VideoId,
-    client::{Caller, NodeClient, WebClient},
-    rest::storage::OrphanRequest,
-};
+use triton_api::{VideoId, rest::storage::OrphanRequest};
+use triton_client::{Caller, NodeClient, WebClient};
 use triton_testkit::Fault;
 
 use crate::ring_fixture::{Cluster, MIB, content, key};

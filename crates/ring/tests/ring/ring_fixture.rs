@@ -10,9 +10,9 @@ use tokio::{sync::watch, time::Instant};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_api::{
     BlobHash, BlobKey, NodeId,
-    client::{Caller, NodeClient},
     rest::layout::{Layout, LayoutNode, LayoutRecord, NodeState},
 };
+use triton_client::{Caller, NodeClient};
 use triton_placement::{build, partition_of};
 use triton_ring::{Ring, RingLimits};
 use triton_testkit::Proxy;

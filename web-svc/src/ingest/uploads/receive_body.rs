@@ -220,12 +220,12 @@ mod tests {
     use tokio_util::{sync::CancellationToken, task::TaskTracker};
     use triton_api::{
         BlobHash,
-        client::{Caller, NodeClient},
         rest::layout::{LayoutNode, LayoutRecord},
     };
 
     use super::*;
     use crate::ingest::uploads::part_memory::PERMIT_TIME_MIN;
+    use triton_client::{Caller, NodeClient};
     use triton_ring::RingLimits;
 
     const PART: usize = 8 << 20;

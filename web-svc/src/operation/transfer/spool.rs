@@ -9,7 +9,8 @@ use tokio::{
     io::{AsyncReadExt, AsyncSeekExt, AsyncWriteExt, BufReader, BufWriter},
 };
 use tokio_util::io::StreamReader;
-use triton_api::metadata::{MetadataFileError, MetadataHeader, MetadataTrailer, Reader};
+use triton_api::metadata::{MetadataFileError, MetadataHeader, MetadataTrailer};
+use triton_client::MetadataReader;
 use triton_http::request::unread_body;
 
 use super::error::ImportError;
@@ -46,7 +47,7 @@ async fn store(dir: &Path, body: Body, format: &'static str) -> Result<Spool, Im
     let mut file = BufWriter::new(File::from_std(file));
     // Reads one byte more than allowed, to distinguish a file of the maximum size from a longer one.
     let source = StreamReader::new(body.into_data_stream().map_err(std::io::Error::other)).take(BYTES_MAX + 1);
-    let (header, mut reader) = Reader::open_as(BufReader::with_capacity(BUFFER_BYTES, source), format).await?;
+    let (header, mut reader) = MetadataReader::open_as(BufReader::with_capacity(BUFFER_BYTES, source), format).await?;
     let mut bytes = keep(&mut file, reader.line()).await?;
     loop {
         let more = match reader.next().await {
@@ -72,9 +73,10 @@ async fn keep(file: &mut BufWriter<File>, line: &[u8]) -> Result<u64, ImportErro
 
 impl Spool {
     /// Reads the records from the beginning and checks them again.
-    pub(crate) async fn records(&mut self) -> Result<Reader<BufReader<&mut File>>, ImportError> {
+    pub(crate) async fn records(&mut self) -> Result<MetadataReader<BufReader<&mut File>>, ImportError> {
         self.file.seek(SeekFrom::Start(0)).await.map_err(ImportError::Spool)?;
-        let (_, reader) = Reader::open_as(BufReader::with_capacity(BUFFER_BYTES, &mut self.file), self.format).await?;
+        let (_, reader) =
+            MetadataReader::open_as(BufReader::with_capacity(BUFFER_BYTES, &mut self.file), self.format).await?;
         Ok(reader)
     }
 }

@@ -14,7 +14,7 @@ mod passes;
 use std::{fs::File, time::Duration};
 
 use tokio::time::{Instant, sleep};
-use triton_api::client::Caller;
+use triton_client::Caller;
 use triton_cluster::in_s3::{BucketRecord, StorageRecord, ownership};
 use triton_metadata::{
     journal::{Change, Expect},

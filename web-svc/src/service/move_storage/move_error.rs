@@ -3,7 +3,8 @@
 use std::{io, path::PathBuf};
 
 use thiserror::Error;
-use triton_api::{BlobKey, NodeUrl, client::ClientError};
+use triton_api::{BlobKey, NodeUrl};
+use triton_client::ClientError;
 use triton_cluster::in_s3::ownership::OwnershipError;
 use triton_http::error_chain;
 use triton_metadata::{journal::JournalError, store::StoreError};

@@ -10,9 +10,9 @@ use tokio::sync::watch;
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_api::{
     BlobKey, NodeId, NodeUrl, PartitionId,
-    client::{Caller, ClientError, NodeClient},
     rest::layout::{LayoutRecord, NodeState},
 };
+use triton_client::{Caller, ClientError, NodeClient};
 use triton_cluster::{ClusterSettings, nodes::first_layout};
 use triton_ring::{Ring, RingLimits};
 

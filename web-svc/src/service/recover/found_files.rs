@@ -6,12 +6,12 @@ use bytes::Bytes;
 use futures_util::TryStreamExt as _;
 use triton_api::{
     BlobHash, NodeUrl,
-    client::{Caller, ClientError, NodeClient},
     rest::{
         layout::{LayoutRecord, NodeState},
         storage::InventoryEntry,
     },
 };
+use triton_client::{Caller, ClientError, NodeClient};
 use triton_records::{BlobSet, FoundFiles, FoundVideos};
 use triton_ring::{
     Ring, RingError,

@@ -16,10 +16,8 @@ use std::{
 };
 
 use thiserror::Error;
-use triton_api::{
-    NodeUrl,
-    client::{Caller, ClientError},
-};
+use triton_api::NodeUrl;
+use triton_client::{Caller, ClientError};
 use triton_http::error_chain;
 use triton_metadata::{
     journal::{Journal, JournalError, SqliteJournal},

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use tokio::task::JoinSet;
 use triton_api::{
     ProblemType, VideoId,
-    client::WebClient,
     rest::video::{Video, VideoPatch, Visibility},
 };
+use triton_client::WebClient;
 use triton_testkit::{Site, clips};
 
 use crate::{NO_ENCODING, support::test_app::TestApp};

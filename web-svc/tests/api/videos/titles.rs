@@ -2,7 +2,8 @@
 
 use std::process::Command;
 
-use triton_api::{client::ClientError, rest::video::Video};
+use triton_api::rest::video::Video;
+use triton_client::ClientError;
 use triton_testkit::clips;
 
 use crate::{NO_ENCODING, support::test_app::TestApp};

@@ -6,10 +6,8 @@ use std::{
     time::Duration,
 };
 
-use triton_api::{
-    NodeUrl,
-    client::{Caller, WebClient},
-};
+use triton_api::NodeUrl;
+use triton_client::{Caller, WebClient};
 use triton_testkit::{Process, Program, free_port};
 
 const START_DEADLINE: Duration = Duration::from_secs(60);

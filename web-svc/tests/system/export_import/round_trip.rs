@@ -3,12 +3,12 @@ use std::path::Path;
 use bytes::Bytes;
 use triton_api::{
     PartitionId, VideoId,
-    client::{Caller, NodeClient},
     rest::{
         caption::CaptionQuery,
         video::{VideoQuery, VideoState},
     },
 };
+use triton_client::{Caller, NodeClient};
 use triton_testkit::{Etcd, StorageNode, clips, eventually};
 
 use super::persistent_service::PersistentService;

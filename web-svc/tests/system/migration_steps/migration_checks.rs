@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use triton_api::{
     BlobHash, BlobKey, NodeId, PartitionId,
-    client::NodeClient,
     rest::layout::{LayoutRecord, PARTITIONS},
 };
+use triton_client::NodeClient;
 use triton_placement::{partition_of, verify};
 use triton_testkit::{caller, eventually};
 

@@ -6,9 +6,9 @@ use tempfile::TempDir;
 use tokio::{sync::watch, task::JoinHandle, time::Instant};
 use triton_api::{
     NodeUrl,
-    client::{ClientError, NodeClient, WebClient},
     rest::{layout::LayoutRecord, rebalance::RebalancePhase},
 };
+use triton_client::{ClientError, NodeClient, WebClient};
 use triton_http::{
     MigrationStep,
     migration_step::{FAIL_FILE, Side},

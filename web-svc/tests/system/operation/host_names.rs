@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use serde_json::Value;
 use triton_api::{
-    client::{Caller, WebClient},
     rest::video::VideoQuery,
     secret::{ClusterSecret, SignedScope},
 };
+use triton_client::{Caller, WebClient};
 use triton_testkit::{Program, WebService, clips, free_port};
 
 use crate::api::videos::cross_site_requests::{CROSS_SITE, http, status, with};

@@ -2,11 +2,8 @@
 
 use std::{fs, path::Path};
 
-use triton_api::{
-    NodeUrl, ProblemType,
-    client::{Caller, NodeClient, WebClient},
-    secret::ClusterSecret,
-};
+use triton_api::{NodeUrl, ProblemType, secret::ClusterSecret};
+use triton_client::{Caller, NodeClient, WebClient};
 use triton_testkit::{Etcd, Process, Program, WebService, clips, free_port};
 
 use super::changing_cluster::{BackgroundViewer, Fixture};

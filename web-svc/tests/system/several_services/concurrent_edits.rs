@@ -3,9 +3,9 @@
 use tokio::task::JoinSet;
 use triton_api::{
     ProblemType, VideoId,
-    client::WebClient,
     rest::video::{VideoPatch, Visibility},
 };
+use triton_client::WebClient;
 use triton_testkit::eventually;
 
 use super::installation::Installation;

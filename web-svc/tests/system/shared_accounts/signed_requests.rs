@@ -3,10 +3,8 @@
 use jiff::Timestamp;
 use reqwest::{Method, StatusCode};
 use serde_json::{Value, json};
-use triton_api::{
-    client::{Caller, WebClient},
-    secret::{ClusterSecret, SIGNATURE_HEADER, SignedScope},
-};
+use triton_api::secret::{ClusterSecret, SIGNATURE_HEADER, SignedScope};
+use triton_client::{Caller, WebClient};
 use triton_testkit::{Etcd, Program, StorageNode, WebService, sign_as_version_1};
 
 const SECRET: &str = "correct horse battery staple";

@@ -4,7 +4,8 @@ use std::{pin::pin, time::Duration};
 
 use futures_util::future::join_all;
 use tokio::time::timeout;
-use triton_api::{VideoId, client::ClientError, rest::video::VideoState};
+use triton_api::{VideoId, rest::video::VideoState};
+use triton_client::ClientError;
 use triton_metadata::{
     journal::{Change, Expect, Journal as _, SqliteJournal},
     store::{Durability, Store},

@@ -1,15 +1,15 @@
 //! The calls for comments.
 
 use http::Method;
-
-use super::{ClientError, WebClient, web_client::query_string};
-use crate::{
+use triton_api::{
     CommentId, Page, VideoId,
     rest::comment::{
         Comment, CommentPage, CommentPatch, CommentQuery, DiscussionPatch, NewComment, OpenQuestion, QuestionQuery,
         route,
     },
 };
+
+use crate::{ClientError, WebClient, web::web_client::query_string};
 
 impl WebClient {
     /// One page of a discussion.

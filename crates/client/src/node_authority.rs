@@ -17,8 +17,7 @@ use openssl::{
         extension::{AuthorityKeyIdentifier, BasicConstraints, SubjectKeyIdentifier},
     },
 };
-
-use crate::secret::ClusterSecret;
+use triton_api::secret::ClusterSecret;
 
 /// Clients find the authority by this name, so it never changes.
 const AUTHORITY_NAME: &str = "TritonTube cluster";

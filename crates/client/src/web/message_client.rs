@@ -3,15 +3,15 @@
 use std::time::Duration;
 
 use http::Method;
-
-use super::{ClientError, WebClient, web_client::ANSWER_TIMEOUT};
-use crate::{
+use triton_api::{
     Page, WebhookId,
     rest::{
         notice::{self, Notices, ReadNotices},
         webhook::{Delivery, NewWebhook, Webhook, WebhookPatch, route},
     },
 };
+
+use crate::{ClientError, WebClient, web::web_client::ANSWER_TIMEOUT};
 
 /// Longer than the service waits for a receiver.
 const TEST_TIMEOUT: Duration = Duration::from_secs(45);

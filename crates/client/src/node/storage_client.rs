@@ -6,9 +6,7 @@ use bytes::Bytes;
 use futures_util::{Stream, TryStreamExt};
 use http::{HeaderMap, HeaderName, HeaderValue, Method, header};
 use serde::Serialize;
-
-use super::{CALL_TIMEOUT, Caller, ClientError};
-use crate::{
+use triton_api::{
     BlobHash, BlobKey, Epoch, NodeId, NodeUrl, Page, PartitionId,
     rest::{
         layout::{LayoutNode, LayoutRecord},
@@ -21,6 +19,8 @@ use crate::{
         },
     },
 };
+
+use crate::{CALL_TIMEOUT, Caller, ClientError};
 
 const BACKGROUND: HeaderName = HeaderName::from_static(BACKGROUND_HEADER);
 /// Time limit for sending a blob and making it durable.

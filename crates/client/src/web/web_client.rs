@@ -10,9 +10,7 @@ use http::{
     header::{self, ETAG, IF_MATCH},
 };
 use serde::{Serialize, de::DeserializeOwned};
-
-use super::{Caller, ClientError, VideoEvents};
-use crate::{
+use triton_api::{
     BlobHash, Language, Page, VideoId,
     metadata::{self, ImportQuery, MetadataImport},
     rest::{
@@ -27,8 +25,10 @@ use crate::{
     },
 };
 
+use crate::{Caller, ClientError, VideoEvents};
+
 /// Time limit for responses that may depend on requests to every node.
-pub(super) const ANSWER_TIMEOUT: Duration = Duration::from_secs(60);
+pub(crate) const ANSWER_TIMEOUT: Duration = Duration::from_secs(60);
 /// The server waits five minutes for a picture, and needs up to 45 seconds for it.
 const PICTURE_TIMEOUT: Duration = Duration::from_secs(345);
 /// Time limit for a retry, because the server may have to read the whole file again.
@@ -46,8 +46,8 @@ pub struct Tagged<T> {
 /// A client of a web service.
 #[derive(Debug, Clone)]
 pub struct WebClient {
-    pub(super) caller: Caller,
-    pub(super) origin: String,
+    pub(crate) caller: Caller,
+    pub(crate) origin: String,
 }
 
 impl WebClient {
@@ -56,7 +56,7 @@ impl WebClient {
         Self { caller, origin: origin.trim_end_matches('/').to_owned() }
     }
 
-    pub(super) async fn call<T: DeserializeOwned>(
+    pub(crate) async fn call<T: DeserializeOwned>(
         &self,
         method: Method,
         path: &str,
@@ -70,11 +70,11 @@ impl WebClient {
         self.caller.json(&url, request).await
     }
 
-    pub(super) async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, ClientError> {
+    pub(crate) async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, ClientError> {
         self.call(Method::GET, path, None::<&()>).await
     }
 
-    pub(super) async fn post<T: DeserializeOwned>(&self, path: &str) -> Result<T, ClientError> {
+    pub(crate) async fn post<T: DeserializeOwned>(&self, path: &str) -> Result<T, ClientError> {
         self.call(Method::POST, path, None::<&()>).await
     }
 
@@ -113,7 +113,7 @@ impl WebClient {
     /// Changes the details of a video. With `if_match`, the change only succeeds if the state still has this tag.
     ///
     /// # Errors
-    /// Returns [`ProblemType::PreconditionFailed`](crate::ProblemType::PreconditionFailed) if the state has changed.
+    /// Returns [`ProblemType::PreconditionFailed`](triton_api::ProblemType::PreconditionFailed) if the state has changed.
     /// Get the video again and repeat the change.
     pub async fn edit(
         &self,
@@ -256,14 +256,14 @@ impl WebClient {
         self.call(Method::DELETE, &video_path(video::route::CHOSEN_POSTER, id), None::<&()>).await
     }
 
-    pub(super) async fn send_delete(&self, path: &str) -> Result<(), ClientError> {
+    pub(crate) async fn send_delete(&self, path: &str) -> Result<(), ClientError> {
         let url = format!("{}{path}", self.origin);
         let request = self.caller.request(Method::DELETE, &url).timeout(ANSWER_TIMEOUT);
         self.caller.send(&url, request).await.map(drop)
     }
 
     /// The metadata as lines of a file, with or without people and their watch positions. Check them with
-    /// [`crate::metadata::Reader`].
+    /// [`MetadataReader`](crate::MetadataReader).
     pub async fn export_metadata(
         &self,
         people: bool,
@@ -295,7 +295,7 @@ impl WebClient {
 }
 
 /// The fields of a query as URL parameters.
-pub(super) fn query_string(query: &impl Serialize) -> String {
+pub(crate) fn query_string(query: &impl Serialize) -> String {
     let mut pairs = url::form_urlencoded::Serializer::new(String::new());
     if let Ok(serde_json::Value::Object(fields)) = serde_json::to_value(query) {
         for (name, value) in fields {

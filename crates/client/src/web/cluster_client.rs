@@ -1,9 +1,7 @@
 //! The calls of the web service's client for storage nodes, rebalancing and jobs.
 
 use http::Method;
-
-use super::{ClientError, WebClient, web_client::query_string};
-use crate::{
+use triton_api::{
     NodeId, Page, VideoId,
     rest::{
         certificate::{self, CertificateRenewal},
@@ -15,6 +13,8 @@ use crate::{
         video::work_timeline::{self, WorkTimeline},
     },
 };
+
+use crate::{ClientError, WebClient, web::web_client::query_string};
 
 impl WebClient {
     /// An overview of the cluster.

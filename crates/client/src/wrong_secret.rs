@@ -1,9 +1,9 @@
 //! Tells a storage node with another cluster secret from one that does not answer.
 
 use http::StatusCode;
+use triton_api::{ProblemType, rest::storage::route::BLOB_PREFIX, secret::SignatureError};
 
-use super::{ClientError, node_tls};
-use crate::{ProblemType, rest::storage::route::BLOB_PREFIX, secret::SignatureError};
+use crate::{ClientError, node::node_tls};
 
 impl ClientError {
     /// Returns true if a call to a storage node failed because the cluster secrets differ, or one side has none.

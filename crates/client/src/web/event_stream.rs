@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use reqwest::Response;
+use triton_api::rest::video::VideoEvent;
 
-use super::ClientError;
-use crate::rest::video::VideoEvent;
+use crate::ClientError;
 
 /// Time limit for the next data. The server sends a comment every 15 s to keep the connection open.
 const SILENCE_TIMEOUT: Duration = Duration::from_secs(60);
@@ -21,7 +21,7 @@ pub struct VideoEvents {
 }
 
 impl VideoEvents {
-    pub(super) fn new(url: String, response: Response) -> Self {
+    pub(crate) fn new(url: String, response: Response) -> Self {
         Self { url, response, buffer: Vec::new() }
     }
 

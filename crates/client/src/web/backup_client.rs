@@ -6,17 +6,17 @@ use bytes::Bytes;
 use futures_util::{Stream, TryStreamExt as _};
 use http::{Method, header::CONTENT_TYPE};
 use reqwest::Response;
-
-use super::{
-    ClientError, WebClient,
-    web_client::{ANSWER_TIMEOUT, query_string},
-};
-use crate::{
+use triton_api::{
     BlobHash, BlobKey, metadata,
     rest::{
         backup::{BackupQuery, BlobQuery, BlobSum, Installation, LastBackup, Restore, RestoreQuery, Restored, route},
         storage::HASH_HEADER,
     },
+};
+
+use crate::{
+    ClientError, WebClient,
+    web::web_client::{ANSWER_TIMEOUT, query_string},
 };
 
 /// Time limit for some megabytes on a slow line.
@@ -28,7 +28,7 @@ impl WebClient {
         self.post(route::BACKUPS).await
     }
 
-    /// The records for a backup, which [`metadata::Reader`] reads.
+    /// The records for a backup, which [`MetadataReader`](crate::MetadataReader) reads.
     pub async fn backup_records(
         &self,
         query: BackupQuery,

@@ -4,12 +4,7 @@ use bytes::Bytes;
 use http::{Method, header::CONTENT_DISPOSITION};
 use percent_encoding::percent_decode_str;
 use reqwest::Response;
-
-use super::{
-    ClientError, WebClient,
-    web_client::{ANSWER_TIMEOUT, query_string},
-};
-use crate::{
+use triton_api::{
     CollectionId, LinkId, Page, VideoId,
     rest::{
         collection::{
@@ -25,6 +20,11 @@ use crate::{
         video::{self, Video},
         viewing::{self, WatchedVideo},
     },
+};
+
+use crate::{
+    ClientError, WebClient,
+    web::web_client::{ANSWER_TIMEOUT, query_string},
 };
 
 impl WebClient {
@@ -207,7 +207,7 @@ impl WebClient {
         self.download(&path(route::DOWNLOAD, id)).await
     }
 
-    pub(super) async fn download(&self, path: &str) -> Result<Download, ClientError> {
+    pub(crate) async fn download(&self, path: &str) -> Result<Download, ClientError> {
         let url = format!("{}{path}", self.origin);
         let sent = tokio::time::timeout(ANSWER_TIMEOUT, self.caller.send(&url, self.caller.request(Method::GET, &url)));
         let response = sent.await.map_err(|_| ClientError::Timeout { url: url.clone() })??;

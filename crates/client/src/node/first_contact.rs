@@ -1,7 +1,8 @@
 //! Finds out if a storage node needs TLS, when no layout tells it.
 
-use super::{Caller, ClientError, NodeClient};
-use crate::{NodeUrl, ProblemType, rest::storage::NodeInfo};
+use triton_api::{NodeUrl, ProblemType, rest::storage::NodeInfo};
+
+use crate::{Caller, ClientError, NodeClient};
 
 impl NodeClient {
     /// Asks a node that is new to the cluster for its description. Also returns true if it accepts only TLS.

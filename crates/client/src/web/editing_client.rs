@@ -1,15 +1,15 @@
 //! Cuts videos and replaces their files.
 
 use http::Method;
-
-use super::{ClientError, WebClient};
-use crate::{
+use triton_api::{
     VideoId,
     rest::{
         editing::{NewCuts, SoundChoice, route},
         video::Video,
     },
 };
+
+use crate::{ClientError, WebClient};
 
 impl WebClient {
     /// Starts to cut a video. The former version plays until the cuts are ready.

@@ -1,12 +1,12 @@
 //! The calls of the web service for learning platforms.
 
 use http::Method;
-
-use super::{ClientError, WebClient};
-use crate::{
+use triton_api::{
     Page, PlatformId,
     rest::lti::{LtiRefusal, LtiTool, NewPlatform, Platform, PlatformPatch, RegistrationLink, route},
 };
+
+use crate::{ClientError, WebClient};
 
 impl WebClient {
     /// The values that a platform needs.

@@ -10,9 +10,7 @@ use reqwest::{
     multipart::{Form, Part},
 };
 use serde_json::json;
-
-use super::{ClientError, WebClient, web_client::ANSWER_TIMEOUT};
-use crate::{
+use triton_api::{
     CollectionId, Page, VideoId,
     rest::{
         editing, library,
@@ -20,6 +18,8 @@ use crate::{
         video::{self, Video, Visibility},
     },
 };
+
+use crate::{ClientError, WebClient, web::web_client::ANSWER_TIMEOUT};
 
 /// Time limit for one chunk. After the last one, the server also checks the file.
 const CHUNK_TIMEOUT: Duration = Duration::from_secs(600);

@@ -6,9 +6,9 @@ use std::{
 };
 
 use reqwest::{Certificate, Client, Request, Response};
+use triton_api::secret::ClusterSecret;
 
-use super::{ClientError, Unanswered, client_builder};
-use crate::{node_authority::NodeAuthority, secret::ClusterSecret};
+use crate::{ClientError, Unanswered, client_builder, node_authority::NodeAuthority};
 
 const NO_SECRET: &str = "TLS needs a cluster secret: set TRITON_CLUSTER_SECRET_FILE for every service";
 const OTHER_SECRET: &str =
@@ -21,11 +21,11 @@ const PLAIN_RESPONSE: [&str; 2] = ["wrong version number", "packet length too lo
 ///
 /// It is created at its first use, because OpenSSL then reads the system's certificates, which is slow.
 #[derive(Debug, Clone, Default)]
-pub(super) struct NodeTls(Arc<OnceLock<Result<Client, String>>>);
+pub(crate) struct NodeTls(Arc<OnceLock<Result<Client, String>>>);
 
 impl NodeTls {
     /// Sends a request for an `http://` address with TLS, to the same port.
-    pub(super) async fn execute(
+    pub(crate) async fn execute(
         &self,
         secret: Option<&ClusterSecret>,
         url: &str,
@@ -46,7 +46,7 @@ impl NodeTls {
 }
 
 /// Returns true if a connection failed because the secrets differ, or because one side has none.
-pub(super) fn is_caused_by_secret(reason: &str) -> bool {
+pub(crate) fn is_caused_by_secret(reason: &str) -> bool {
     // A handshake that just ends does not count: a proxy in front of a dead node causes that.
     let is_plain_node = reason.starts_with(NO_TLS) && PLAIN_RESPONSE.iter().any(|words| reason.contains(words));
     is_plain_node || reason == OTHER_SECRET || reason == NO_SECRET

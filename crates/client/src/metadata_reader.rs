@@ -5,18 +5,20 @@ use std::borrow::Cow;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use tokio::io::{AsyncBufRead, AsyncBufReadExt, AsyncReadExt};
-
-use super::{
-    BACKUP_FORMAT, FORMAT, LINE_BYTES_MAX, MetadataFileError, MetadataHeader, MetadataRecord, MetadataTrailer, Order,
-    VERSION, metadata_line::is_key,
+use triton_api::{
+    RecordKind,
+    metadata::{
+        BACKUP_FORMAT, FORMAT, LINE_BYTES_MAX, MetadataFileError, MetadataHeader, MetadataRecord, MetadataTrailer,
+        Order, VERSION, is_key,
+    },
+    record_kind::Exported,
 };
-use crate::{RecordKind, record_kind::Exported};
 
 /// Reads a metadata file. It only keeps one line in memory.
 ///
 /// The records are complete and unaltered only if [`Self::next`] has finally returned `None`.
 #[derive(Debug)]
-pub struct Reader<R> {
+pub struct MetadataReader<R> {
     source: R,
     format: &'static str,
     line: Vec<u8>,
@@ -46,7 +48,7 @@ struct Line<'a> {
     blake3: Option<String>,
 }
 
-impl<R: AsyncBufRead + Unpin + Send> Reader<R> {
+impl<R: AsyncBufRead + Unpin + Send> MetadataReader<R> {
     /// Reads the first line.
     ///
     /// # Errors
@@ -132,7 +134,7 @@ impl<R: AsyncBufRead + Unpin + Send> Reader<R> {
     fn check_record(&mut self, record: &MetadataRecord) -> Result<(), MetadataFileError> {
         let kind = RecordKind::of(&record.key);
         let is_allowed = if self.format == BACKUP_FORMAT {
-            kind.is_backed_up() || record.key.starts_with(crate::rest::certificate::AUTHORITY_RECORDS)
+            kind.is_backed_up() || record.key.starts_with(triton_api::rest::certificate::AUTHORITY_RECORDS)
         } else {
             kind.exported() != Exported::Never
         };
@@ -182,12 +184,13 @@ impl<R: AsyncBufRead + Unpin + Send> Reader<R> {
 #[cfg(test)]
 mod tests {
     use bytes::BytesMut;
-
-    use super::{super::Writer, *};
-    use crate::{
+    use triton_api::{
         Epoch,
+        metadata::Writer,
         rest::layout::{Layout, LayoutRecord},
     };
+
+    use super::*;
 
     fn header() -> MetadataHeader {
         let epoch = Epoch::new(3);
@@ -197,7 +200,7 @@ mod tests {
             nodes: Vec::new(),
             table: Vec::new(),
             digest: String::new(),
-            rest: crate::UnknownFields::new(),
+            rest: triton_api::UnknownFields::new(),
         };
         MetadataHeader {
             format: FORMAT.to_owned(),
@@ -219,7 +222,7 @@ mod tests {
     }
 
     async fn read(text: &str) -> Result<Vec<(String, String)>, MetadataFileError> {
-        let (found, mut reader) = Reader::open(text.as_bytes()).await?;
+        let (found, mut reader) = MetadataReader::open(text.as_bytes()).await?;
         assert_eq!(found, header());
         let mut records = Vec::new();
         while let Some(record) = reader.next().await? {
@@ -262,7 +265,7 @@ mod tests {
                 let mut bytes = whole.clone().into_bytes();
                 bytes[at] ^= bit;
                 let read_all = async {
-                    let (_, mut reader) = Reader::open(bytes.as_slice()).await?;
+                    let (_, mut reader) = MetadataReader::open(bytes.as_slice()).await?;
                     while reader.next().await?.is_some() {}
                     Ok::<_, MetadataFileError>(())
                 };

@@ -3,24 +3,12 @@
 //! A server may close an idle connection just when a request is sent into it. Such a request is repeated if that is harmless.
 //! No other failure is retried automatically.
 
-mod account_client;
-mod backup_client;
-mod cluster_client;
-mod comment_client;
-mod editing_client;
-mod event_stream;
-mod first_contact;
-mod library_client;
-mod message_client;
-mod node_secrets;
-mod node_tls;
-mod platform_client;
-mod receivers;
-mod statistics_client;
-mod storage_client;
-mod stream_client;
-mod upload_client;
-mod web_client;
+#![warn(missing_docs)]
+
+mod metadata_reader;
+mod node;
+pub mod node_authority;
+mod web;
 mod wrong_secret;
 
 use std::{pin::pin, time::Duration};
@@ -36,18 +24,21 @@ use reqwest::{Request, RequestBuilder, Response};
 use serde::de::DeserializeOwned;
 use thiserror::Error;
 use tokio::time::Instant;
-
-pub use event_stream::VideoEvents;
-pub use library_client::Download;
-pub use storage_client::{BlobRead, NodeClient};
-pub use upload_client::{UploadDetails, UploadTarget};
-pub use web_client::{Tagged, WebClient};
-
-use self::{node_secrets::NodeSecrets, node_tls::NodeTls, receivers::Receivers};
-use crate::{
+use triton_api::{
     BlobHash, Problem, ProblemType,
     rest::storage::{HASH_HEADER, TOMBSTONE_HEADER},
     secret::{ClusterSecret, SIGNATURE_HEADER, SignedScope},
+};
+
+use node::{node_secrets::NodeSecrets, node_tls::NodeTls, receivers::Receivers};
+
+pub use metadata_reader::MetadataReader;
+pub use node::storage_client::{BlobRead, NodeClient};
+pub use web::{
+    event_stream::VideoEvents,
+    library_client::Download,
+    upload_client::{UploadDetails, UploadTarget},
+    web_client::{Tagged, WebClient},
 };
 
 /// Time limit for a TCP connection.

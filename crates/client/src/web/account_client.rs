@@ -3,12 +3,7 @@
 use std::time::Duration;
 
 use http::{Method, header};
-
-use super::{
-    ClientError, Download, WebClient,
-    web_client::{ANSWER_TIMEOUT, query_string},
-};
-use crate::{
+use triton_api::{
     Page, TokenId, UserId,
     rest::{
         account::{
@@ -25,6 +20,11 @@ use crate::{
         site::{self, Site, SitePatch},
         year_end::{self, YearEnd, YearPlan, YearPreview, YearRun},
     },
+};
+
+use crate::{
+    ClientError, Download, WebClient,
+    web::web_client::{ANSWER_TIMEOUT, query_string},
 };
 
 /// The time limit for requests that change thousands of records.

@@ -9,22 +9,21 @@ use std::{
 };
 
 use http::HeaderMap;
+use triton_api::secret::RECEIVER_HEADER;
 use uuid::Uuid;
-
-use crate::secret::RECEIVER_HEADER;
 
 /// The known names by `host:port`. Clones share them.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Receivers(Arc<RwLock<HashMap<String, Uuid>>>);
+pub(crate) struct Receivers(Arc<RwLock<HashMap<String, Uuid>>>);
 
 impl Receivers {
     /// The name of a node, if it has told one.
-    pub(super) fn of(&self, authority: &str) -> Option<Uuid> {
+    pub(crate) fn of(&self, authority: &str) -> Option<Uuid> {
         self.0.read().unwrap_or_else(PoisonError::into_inner).get(authority).copied()
     }
 
     /// Remembers the name in a refusal, and returns it.
-    pub(super) fn learn(&self, authority: &str, refusal: &HeaderMap) -> Option<Uuid> {
+    pub(crate) fn learn(&self, authority: &str, refusal: &HeaderMap) -> Option<Uuid> {
         let receiver = refusal.get(RECEIVER_HEADER)?.to_str().ok()?.parse().ok()?;
         self.0.write().unwrap_or_else(PoisonError::into_inner).insert(authority.to_owned(), receiver);
         Some(receiver)

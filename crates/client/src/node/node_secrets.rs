@@ -14,24 +14,23 @@ use std::{
 };
 
 use http::HeaderMap;
-
-use crate::secret::{ClusterSecret, NODE_SECRET_FILE, NODE_SECRET_HEADER};
+use triton_api::secret::{ClusterSecret, NODE_SECRET_FILE, NODE_SECRET_HEADER};
 
 /// The length of a generated secret. It prevents other files from being used as a secret.
 const SECRET_HEX_DIGITS: usize = 64;
 
 /// The known secrets by `host:port`. Clones share them.
 #[derive(Debug, Clone, Default)]
-pub(super) struct NodeSecrets(Arc<RwLock<HashMap<String, ClusterSecret>>>);
+pub(crate) struct NodeSecrets(Arc<RwLock<HashMap<String, ClusterSecret>>>);
 
 impl NodeSecrets {
     /// The secret of a node, if the node has asked for one.
-    pub(super) fn of(&self, authority: &str) -> Option<ClusterSecret> {
+    pub(crate) fn of(&self, authority: &str) -> Option<ClusterSecret> {
         self.0.read().unwrap_or_else(PoisonError::into_inner).get(authority).cloned()
     }
 
     /// Reads the secret that a refused request needs. Returns true if the request should be repeated.
-    pub(super) fn learn(&self, authority: &str, refusal: &HeaderMap) -> bool {
+    pub(crate) fn learn(&self, authority: &str, refusal: &HeaderMap) -> bool {
         // Another machine could name the file of this machine's node, and replay the signature that it gets.
         if !is_loopback(authority) {
             return false;

@@ -1,10 +1,11 @@
 //! The calls for statistics and attendance.
 
-use super::{ClientError, WebClient, web_client::query_string};
-use crate::{
+use triton_api::{
     CollectionId, VideoId,
     rest::statistics::{AttendancePage, AttendanceQuery, OwnProgress, Statistics, route},
 };
+
+use crate::{ClientError, WebClient, web::web_client::query_string};
 
 impl WebClient {
     /// The statistics of a video.

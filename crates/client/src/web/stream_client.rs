@@ -1,17 +1,17 @@
 //! The calls of the web service for streams and their broadcasts.
 
 use http::Method;
-
-use super::{
-    ClientError, WebClient,
-    web_client::{ANSWER_TIMEOUT, query_string},
-};
-use crate::{
+use triton_api::{
     LinkId, Page, StreamId, VideoId,
     rest::{
         live::{self, LiveStatus},
         stream::{NewStream, NewStreamLink, Stream, StreamLink, StreamPatch, StreamQuery, route},
     },
+};
+
+use crate::{
+    ClientError, WebClient,
+    web::web_client::{ANSWER_TIMEOUT, query_string},
 };
 
 impl WebClient {
