@@ -30,7 +30,6 @@ use crate::{
     sandbox::Sandbox,
 };
 
-pub mod captions;
 mod content;
 mod cut;
 mod discontinuities;

@@ -11,7 +11,7 @@ use anyhow::{Context as _, ensure};
 use serde::Deserialize;
 use serde_json::json;
 use triton_api::rest::transcription::SpeechState;
-use triton_media::captions::Word;
+use triton_captions::Word;
 use triton_testkit::{clips, eventually};
 
 use super::{Figures, Room, latency};

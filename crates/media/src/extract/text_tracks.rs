@@ -7,7 +7,7 @@ use triton_api::Language;
 
 use super::notices::Notice;
 use crate::{
-    Pipeline, captions,
+    Pipeline,
     error::{PipelineError, SourceFault},
     ffmpeg::{
         messages::{blames_source, reports_undecodable_text, user_message},
@@ -111,7 +111,7 @@ async fn read_track(
     let track = tokio::fs::read(path).await.map_err(failed)?;
     let task = move || {
         let track = with_stored_columns(track);
-        let text = captions::convert_track(&track, &language, LEAD_MS, duration_ms);
+        let text = triton_captions::convert_track(&track, &language, LEAD_MS, duration_ms);
         // The conversion withholds the flight logs of drones.
         let notice = (text.is_none() && mentions_position(&track)).then_some(Notice::Location);
         (text, notice)

@@ -3,8 +3,7 @@
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
-
-use crate::captions::Sentence;
+use triton_captions::Sentence;
 
 /// The maximum size of each blob. The hot cache takes no larger ones.
 pub const DECK_BYTES_MAX: u64 = 16 << 20;

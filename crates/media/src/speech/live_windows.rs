@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use crate::captions::Word;
+use triton_captions::Word;
 
 /// The audio before the first new word. Every window pays for it with processor time.
 const CONTEXT_MS: u64 = 600;

@@ -12,6 +12,7 @@ use bytes::Bytes;
 use serde::{Deserialize, de::DeserializeOwned};
 use tokio_util::sync::CancellationToken;
 use triton_api::Language;
+use triton_captions::Word;
 
 use super::{
     AUDIO_MS_MAX, Audio, BYTES_PER_MS, EXIT_DAMAGED_MODEL, EXIT_UNSUPPORTED_PROCESSOR, Engine, Engines,
@@ -20,7 +21,6 @@ use super::{
 };
 use crate::{
     Pipeline, PipelineError,
-    captions::Word,
     ffmpeg::{
         command::Arguments,
         runner::{self, RunError},

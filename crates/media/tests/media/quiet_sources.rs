@@ -1,7 +1,7 @@
 //! Slides get fewer rungs and keyframes. Films and camera footage keep the full ladder.
 
 use tokio_util::sync::CancellationToken;
-use triton_media::{Encoded, Plan, Settings, Track};
+use triton_media::{Encoded, Plan, Settings};
 
 use crate::{
     fixture::{frame_numbers_through, make, numbered, run, words},

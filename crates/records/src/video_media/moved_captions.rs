@@ -8,7 +8,7 @@ use triton_api::{
     rest::{caption::CAPTIONS_MAX, editing::TimeRange},
     timeline::Timeline,
 };
-use triton_media::captions::cut_captions;
+use triton_captions::cut_captions;
 
 use super::event::require;
 use crate::{CaptionRecord, CompleteCaption, Media, Occasion, TranscriptionRecord, Version};

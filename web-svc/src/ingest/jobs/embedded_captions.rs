@@ -5,7 +5,8 @@ use triton_api::{
     rest::{caption::CaptionKind, file_notice::FileNotice},
     timeline::Timeline,
 };
-use triton_media::{Notice, Plan, Source, TextTrack, captions::cut_captions};
+use triton_captions::cut_captions;
+use triton_media::{Notice, Plan, Source, TextTrack};
 use triton_records::CaptionRecord;
 
 use super::{WorkError, lease::Leased, stills_job::should_skip};

@@ -18,11 +18,9 @@ use triton_api::{
         transcription::{TranscriptionCause, TranscriptionState},
     },
 };
+use triton_captions::{Word, with_words};
 use triton_http::background::jittered;
-use triton_media::{
-    captions::{Word, with_words},
-    speech::{AUDIO_MS_MAX, Audio, Recognizer},
-};
+use triton_media::speech::{AUDIO_MS_MAX, Audio, Recognizer};
 use triton_metadata::{
     journal::{Change, Expect, JournalError},
     store::Stored,

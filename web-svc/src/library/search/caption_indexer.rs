@@ -14,8 +14,9 @@ use tokio::{
 };
 use tokio_util::sync::CancellationToken;
 use triton_api::{BlobKey, RecordKind};
+use triton_captions::sentences;
 use triton_http::background::BackgroundWork;
-use triton_media::{captions::sentences, slides};
+use triton_media::slides;
 use triton_metadata::store::{
     Changed, StoreError,
     caption_index::{CaptionText, MissingCaption},

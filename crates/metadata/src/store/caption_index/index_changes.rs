@@ -7,7 +7,7 @@ use std::{
 
 use sqlx::{Row, Sqlite, SqlitePool, Transaction, sqlite::SqliteRow};
 use triton_api::BlobKey;
-use triton_media::captions::Sentence;
+use triton_captions::Sentence;
 use triton_records::VideoRecord;
 
 use super::{

@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use serde_json::{Value, json};
-use triton_media::captions::Sentence;
+use triton_captions::Sentence;
 
 use super::{
     super::search_words::{indexed, word_sequence},

@@ -3,7 +3,7 @@ use std::path::Path;
 use serde_json::{Value, json};
 use sqlx::Row as _;
 use triton_api::{BlobHash, UserId, VideoId, rest::video::VideoSort};
-use triton_media::captions::{Sentence, sentences};
+use triton_captions::{Sentence, sentences};
 use triton_records::{RecordKey, audience::Memberships};
 
 use super::{

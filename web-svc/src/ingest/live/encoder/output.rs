@@ -12,11 +12,9 @@ use tokio::{
     time::{Instant, sleep, timeout},
 };
 use triton_api::{ProblemType, VideoId, clock};
+use triton_captions::RollingCaptions;
 use triton_http::ApiError;
-use triton_media::{
-    captions::RollingCaptions,
-    live::{LiveFormat, LiveSegment, Place},
-};
+use triton_media::live::{LiveFormat, LiveSegment, Place};
 use triton_records::{BroadcastEvent, BroadcastRecord};
 
 use super::rhythm::Rhythm;

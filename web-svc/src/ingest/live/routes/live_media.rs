@@ -3,8 +3,9 @@
 use axum::response::Response;
 use http::{HeaderMap, HeaderValue, Uri, header};
 use triton_api::ProblemType;
+use triton_captions::RollingCaptions;
 use triton_http::ApiError;
-use triton_media::{captions::RollingCaptions, live::LiveFormat};
+use triton_media::live::LiveFormat;
 use triton_records::BroadcastRecord;
 
 use crate::{

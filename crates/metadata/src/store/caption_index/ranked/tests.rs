@@ -1,7 +1,7 @@
 use rand::{Rng as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _};
 use serde_json::json;
 use triton_api::VideoId;
-use triton_media::captions::Sentence;
+use triton_captions::Sentence;
 
 use super::{
     super::{CaptionIndex, CaptionText, tests::Library},

@@ -4,8 +4,8 @@ use axum::{extract::State, response::Response};
 use http::HeaderMap;
 use serde::Deserialize;
 use triton_api::{Language, VideoId, rest::caption::route};
+use triton_captions::{to_subrip, to_text};
 use triton_http::{ApiError, request::extract::Path};
-use triton_media::captions::{to_subrip, to_text};
 
 use crate::{
     app::App,

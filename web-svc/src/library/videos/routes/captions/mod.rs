@@ -16,11 +16,11 @@ use triton_api::{
         editing::VersionQuery,
     },
 };
+use triton_captions::{CaptionError, Converted, to_webvtt_for_video};
 use triton_http::{
     ApiError,
     request::extract::{Json, Path, Query},
 };
-use triton_media::captions::{CaptionError, Converted, to_webvtt_for_video};
 
 use self::caption_body::ReceivedFile;
 use crate::{

@@ -2,7 +2,7 @@
 
 use triton_api::rest::caption::CAPTION_BYTES_MAX;
 
-use crate::captions::{
+use crate::{
     Cue, Warnings,
     cue::add_ends,
     cue_times::{ENDS_BEFORE_START, TEXT_BEFORE_FIRST_CUE, has_fraction, milliseconds, split_times, without_invisible},

@@ -1,7 +1,7 @@
 //! `SubRip`: each caption has a number, a line with times, and text.
 
 use super::timed_lines::{self, Line};
-use crate::captions::{
+use crate::{
     Cue, Warnings,
     cue_times::{TEXT_BEFORE_FIRST_CUE, UNREADABLE_TIMES},
 };

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use crate::captions::{
+use crate::{
     Cue, Warnings,
     cue_times::{ENDS_BEFORE_START, UNREADABLE_TIMES, milliseconds},
     markup::{alignment, drawing_state, position, without_empty_lines},

@@ -3,7 +3,7 @@
 use std::mem::take;
 
 use super::timed_lines::{self, Line};
-use crate::captions::{
+use crate::{
     Cue, Warnings,
     cue::Captions,
     cue_times::{ARROW, Fractions, is_invisible},
@@ -17,7 +17,7 @@ const NO_TIMES: &str =
     "there are no times here. A caption has its times in its first or second line, and no empty line inside.";
 
 /// Returns true if the first line with text has the `WebVTT` signature.
-pub(in crate::captions) fn is_webvtt(text: &str) -> bool {
+pub(crate) fn is_webvtt(text: &str) -> bool {
     after_signature(text).is_some()
 }
 

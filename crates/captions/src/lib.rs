@@ -117,7 +117,7 @@ pub fn to_webvtt_for_video(
 
 /// Converts a text track that ffmpeg extracted, and shifts its times. Returns `None` if nothing remains, or if the
 /// track is a flight log.
-pub(crate) fn convert_track(track: &[u8], language: &Language, lead_ms: u64, duration_ms: u64) -> Option<String> {
+pub fn convert_track(track: &[u8], language: &Language, lead_ms: u64, duration_ms: u64) -> Option<String> {
     let mut captions = read(&charset::decode_track(track, language), &mut Warnings::default()).ok()?;
     if is_flight_log(&captions.cues) {
         return None;

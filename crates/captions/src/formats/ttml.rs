@@ -8,7 +8,7 @@ use quick_xml::{
 };
 use triton_api::rest::caption::{CaptionWarning, CaptionWarningKind, CaptionWarningReason};
 
-use crate::captions::{
+use crate::{
     Cue, Warnings,
     cue_times::{ENDS_BEFORE_START, milliseconds},
 };

@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 
 use super::is_webvtt;
-use crate::captions::{
+use crate::{
     Cue,
     cue_times::{
         ARROW, Fractions, Timing, has_fraction, is_timing, milliseconds, split_times, with_ascii_digits,

@@ -37,7 +37,7 @@ pub struct Word {
 
 impl Word {
     /// A word at a cut belongs to the side that has this time.
-    pub(crate) fn middle_ms(&self) -> u64 {
+    pub fn middle_ms(&self) -> u64 {
         self.start_ms.midpoint(self.end_ms)
     }
 }
@@ -175,7 +175,7 @@ mod tests {
     use proptest::{prelude::*, test_runner::RngSeed};
 
     use super::*;
-    use crate::captions::{Warnings, formats, markup};
+    use crate::{Warnings, formats, markup};
 
     /// Words of 300 ms. `_` is a pause of that length.
     fn spoken(text: &str) -> Vec<Word> {
