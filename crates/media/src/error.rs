@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use crate::probe::sniff::Demuxer;
+use triton_media_plan::{Demuxer, Plan, VideoStream, audio_plans};
+
+use crate::extract::notices::Notice;
 
 /// The message of the system, which both ffmpeg and the standard library pass on.
 pub(crate) const DISK_FULL: &str = "No space left on device";
@@ -55,6 +57,23 @@ impl PipelineError {
             return Self::Environment(format!("{operation}: {detail}"));
         }
         Self::Transient { operation, detail }
+    }
+
+    /// A plan that avoids this error, if there is one.
+    pub fn avoiding_plan(&self, mut plan: Plan) -> Option<Plan> {
+        match self {
+            Self::PassthroughFailed(_) => plan = plan.without_passthrough(),
+            Self::SeekFailed(_) => plan.info.is_read_in_order = true,
+            // A still image without its sound would be of no use.
+            Self::UnusableAudio { position, .. } if plan.audio.len() > 1 || plan.info.video.held_from() != Some(0) => {
+                let index = plan.audio.get(*position)?.track.index;
+                plan.info.audio.retain(|track| track.index != index);
+                plan.info.add_notice(Notice::AudioTrackLeftOut.into());
+                plan.audio = audio_plans(&plan.info);
+            }
+            _ => return None,
+        }
+        Some(plan.with_affordable_chunks())
     }
 
     /// Returns true if a retry is pointless, here and on any other worker.
@@ -136,6 +155,13 @@ pub enum SourceFault {
     /// The container of an audio-only file is readable, but no audio could be decoded.
     #[error("No sound could be decoded: {0}")]
     UndecodableAudio(String),
+}
+
+impl SourceFault {
+    /// The fault of a source in which not a single frame could be decoded.
+    pub(crate) fn undecodable(video: &VideoStream, detail: String) -> Self {
+        if video.is_waveform { Self::UndecodableAudio(detail) } else { Self::Undecodable(detail) }
+    }
 }
 
 fn dimensions_message(width: u32, height: u32) -> String {

@@ -43,18 +43,16 @@ mod package;
 mod plan;
 pub mod probe;
 mod recording_time;
+#[cfg(test)]
+mod sample_track;
 pub mod sandbox;
 pub mod slides;
 mod sound;
 pub mod speech;
 
-pub use content::Sight;
-pub use cut::{CutError, CutPlan, PEAK_INTERVAL_MS, UncutSegments, download};
-pub use discontinuities::Discontinuity;
-pub use early::{EarlyPiece, EarlyTrack};
-pub use encode::encoded::{Encoded, INIT_FILE, RenditionOutput, Segment, segment_file, segment_number};
+pub use cut::{PEAK_INTERVAL_MS, UncutSegments, download};
+pub use encode::encoded::{Encoded, RenditionOutput, Segment};
 pub use error::{PipelineError, SourceFault};
-pub use extract::chosen_poster::FramePlace;
 pub use extract::logo::Logo;
 pub use extract::notices::Notice;
 pub use extract::poster::poster_size;
@@ -63,21 +61,18 @@ pub use extract::storyboard::Storyboard;
 pub use extract::text_tracks::ExtractedText;
 pub use ffmpeg::command::READ_TIME_MAX;
 pub use ffmpeg::toolchain::Toolchain;
-pub use package::live_manifests::LiveEdge;
-pub use package::presentation::{AudioRendition, Bandwidth, Growth, Presentation, SegmentInfo, Track, VideoRendition};
-pub use package::text_rendition::TextRendition;
-pub use plan::frame_rate::{FrameRate, UnknownFrameRate};
-pub use plan::grid::{Chunk, Grid};
-pub use plan::ladder::{Rung, ladder};
-pub use plan::rendition_name::{InvalidRenditionName, RenditionName};
-pub use plan::tuning::Tuning;
-pub use plan::{AudioPlan, Plan};
-pub use probe::sniff::{Demuxer, SNIFF_BYTES, sniff};
-pub use probe::source_info::{
-    AudioTrack, Break, Colour, Gamut, HeldFrame, NotHttp, Source, SourceInfo, TextTrack, Timestamp, VideoStream,
+pub use probe::{
+    sniff::{SNIFF_BYTES, sniff},
+    source::{Break, NotHttp, Source},
 };
 pub use recording_time::recording_time;
-pub use sound::mending::{Mending, Sides};
+pub use triton_media_plan::{
+    AudioPlan, AudioRendition, AudioTrack, Bandwidth, Chunk, Colour, CutError, CutPlan, DOWNLOAD_HEAD_FILE,
+    DOWNLOAD_PARTS_FILE, Demuxer, Discontinuity, EarlyPiece, EarlyTrack, FramePlace, FrameRate, Gamut, Grid, Growth,
+    HeldFrame, INIT_FILE, InvalidRenditionName, LiveEdge, Mending, Plan, Presentation, RenditionName, Rung,
+    SegmentInfo, Sides, Sight, SourceInfo, TextRendition, TextTrack, Timestamp, Track, Tuning, UnknownFrameRate,
+    VideoRendition, VideoStream, ladder, segment_file, segment_number,
+};
 
 /// The media tools of this machine and the limits they run under. Cheap to clone.
 #[derive(Debug, Clone)]

@@ -10,7 +10,7 @@ use triton_api::{
         video::{Playback, Video, VideoState, route},
     },
 };
-use triton_media::{EarlyPiece, EarlyTrack, live::LiveFormat};
+use triton_media_plan::{EarlyPiece, EarlyTrack, LiveFormat};
 
 use super::{Ability, BroadcastRecord, JobKind, JobRecord, JobRules, Piece, VideoRecord};
 

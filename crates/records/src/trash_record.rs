@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{BlobKey, Generation, UnknownFields, VideoId};
-use triton_media::{EarlyPiece, INIT_FILE, Plan, download, segment_file};
+use triton_media_plan::{DOWNLOAD_HEAD_FILE, DOWNLOAD_PARTS_FILE, EarlyPiece, INIT_FILE, Plan, segment_file};
 
 use super::{BlobSet, BroadcastRecord, CaptionRecord, SourceNote, VideoRecord};
 
@@ -143,7 +143,7 @@ impl TrashRecord {
     pub fn keys(&self) -> impl Iterator<Item = BlobKey> + '_ {
         let parts = (0..self.parts).map(|part| VideoRecord::original_part(self.video_id, part));
         let stills = ["poster.jpg", "storyboard.jpg", "storyboard.vtt"];
-        let of_edits = [SourceNote::FILE, download::HEAD_FILE, download::PARTS_FILE];
+        let of_edits = [SourceNote::FILE, DOWNLOAD_HEAD_FILE, DOWNLOAD_PARTS_FILE];
         let stills = stills
             .into_iter()
             .chain(of_edits.into_iter().filter(|_| self.is_edited))

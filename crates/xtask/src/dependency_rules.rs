@@ -5,8 +5,8 @@ use std::process::Command;
 use serde_json::Value;
 
 /// Each crate, without the prefix `triton-`, and the crates that it may use outside of its tests.
-const ALLOWED: [(&str, &[&str]); 24] = [
-    ("api", &[]),
+const ALLOWED: &[(&str, &[&str])] = &[
+    ("ids", &[]),
     ("version", &[]),
     ("shared-features", &[]),
     ("speech-core", &[]),
@@ -15,21 +15,27 @@ const ALLOWED: [(&str, &[&str]); 24] = [
     ("s3", &[]),
     ("rtmp", &[]),
     ("spreadsheet", &[]),
+    ("api", &["ids"]),
+    ("client", &["api"]),
     ("placement", &["api"]),
     ("http", &["api"]),
-    ("media", &["api"]),
-    ("admin-cli", &["api", "s3", "spreadsheet", "version"]),
-    ("ring", &["api", "http", "placement", "s3"]),
-    ("storage-svc", &["api", "http", "placement", "version"]),
-    ("records", &["api", "media"]),
-    ("metadata", &["api", "http", "media", "records"]),
+    ("captions", &["api"]),
+    ("media-plan", &["api"]),
+    ("media", &["api", "captions", "media-plan"]),
+    ("admin-cli", &["api", "client", "s3", "spreadsheet", "version"]),
+    ("ring", &["api", "client", "http", "placement", "s3"]),
+    ("storage-svc", &["api", "client", "http", "placement", "version"]),
+    ("records", &["api", "captions", "media-plan"]),
+    ("metadata", &["api", "http", "captions", "media-plan", "records"]),
     ("accounts", &["api", "http", "records", "metadata", "spreadsheet"]),
-    ("cluster", &["api", "http", "placement", "ring", "s3", "records", "metadata"]),
+    ("cluster", &["api", "client", "http", "placement", "ring", "s3", "records", "metadata"]),
     (
         "web-svc",
         &[
             "api",
+            "client",
             "http",
+            "captions",
             "media",
             "ring",
             "rtmp",
@@ -42,9 +48,24 @@ const ALLOWED: [(&str, &[&str]); 24] = [
             "version",
         ],
     ),
-    ("testkit", &["api", "placement"]),
-    ("faults", &["api", "http", "placement", "ring", "testkit"]),
-    ("bench", &["api", "placement", "media", "ring", "s3", "storage-svc", "records", "metadata", "testkit"]),
+    ("testkit", &["api", "client", "placement"]),
+    ("faults", &["api", "client", "http", "placement", "ring", "testkit"]),
+    (
+        "bench",
+        &[
+            "api",
+            "client",
+            "placement",
+            "captions",
+            "media",
+            "ring",
+            "s3",
+            "storage-svc",
+            "records",
+            "metadata",
+            "testkit",
+        ],
+    ),
     ("xtask", &["admin-cli", "http", "storage-svc", "web-svc"]),
 ];
 

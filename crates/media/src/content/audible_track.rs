@@ -3,6 +3,8 @@
 //! Screen recorders write the device's sound into the first track, and the microphone into the second. The device is often
 //! silent, apart from a few signals.
 
+use triton_media_plan::{AUDIO_TRACKS_MAX, SourceInfo};
+
 use crate::{
     Pipeline,
     encode::uniform_audio::decoded_track,
@@ -11,8 +13,7 @@ use crate::{
         command::{Arguments, add_input_restrictions},
         runner::{RunError, run},
     },
-    plan::AUDIO_TRACKS_MAX,
-    probe::{ffprobe::Probe, source_info::SourceInfo},
+    probe::ffprobe::Probe,
 };
 
 const OPERATION: &str = "listen to the audio tracks";

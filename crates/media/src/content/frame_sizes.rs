@@ -2,8 +2,7 @@
 //!
 //! Rates are in bits per second for a thousand pixels, so that they fit every frame size. In 1080p, 500 is about 1 Mb/s.
 
-use super::Quiet;
-use crate::probe::source_info::SourceInfo;
+use triton_media_plan::{Quiet, SourceInfo};
 
 /// The movement of a stretch is the median of its seconds, so that changes of slides do not count.
 const STRETCH_SECONDS: usize = 8;

@@ -19,6 +19,7 @@ mod slide;
 
 use futures_util::future::join_all;
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::{Demuxer, HeldFrame, Quiet, Sight, SourceInfo};
 
 use crate::{
     Pipeline,
@@ -30,12 +31,10 @@ use crate::{
     probe::{
         ffprobe::Probe,
         ffprobe_output::{Report, Stream},
-        sniff::Demuxer,
-        source_info::{HeldFrame, Source, SourceInfo},
+        source::Source,
     },
 };
 use frame_sizes::{FrameSizes, Verdict};
-pub use slide::Sight;
 
 const OPERATION: &str = "look at the content";
 /// Shorter or smaller videos cost little with any ladder.
@@ -48,17 +47,6 @@ const DECODED_LINES_MIN: u32 = 600;
 const OTHER_PLACES: [f64; 2] = [0.146, 0.823];
 /// The recordings of browsers have no index, so a seek reads everything before its target. Only this much of them counts.
 const UNINDEXED_SECONDS_MAX: f64 = 180.0;
-
-/// The facts about a quiet source that its plan needs.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct Quiet {
-    /// True if it has a few seconds of much movement, such as scrolling.
-    pub(crate) has_bursts: bool,
-    /// True if its own bitstream is too large for a slow line.
-    pub(crate) has_high_bit_rate: bool,
-    /// True if it is so small throughout that even a bad mobile line carries it.
-    pub(crate) fits_any_line: bool,
-}
 
 impl Pipeline {
     /// The content in the middle of a source. If the container states no duration, the beginning counts.
@@ -141,7 +129,7 @@ impl Pipeline {
         let run = self.sandboxed_run(&self.tools.ffmpeg, Some(probe.source), arguments, None, limits.probe_time_max);
         let _permit = self.probes.acquire(probe.cancel).await?;
         match capture(&run, probe.cancel, 3 * slide::PICTURE_BYTES).await {
-            Ok((pictures, _)) => Ok(Sight::of(&pictures)),
+            Ok((pictures, _)) => Ok(slide::sight_of(&pictures)),
             // The plan is permanent, so an interrupted run must not determine it.
             Err(error @ (RunError::Cancelled | RunError::SourceBroken)) => Err(error.for_operation(OPERATION)),
             Err(error) => {

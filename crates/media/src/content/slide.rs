@@ -1,5 +1,7 @@
 //! Decides from three small pictures of a source if it shows a screen at that place. Pure.
 
+use triton_media_plan::Sight;
+
 const WIDTH: usize = 480;
 const HEIGHT: usize = 272;
 /// The size of one picture, with a byte of brightness for each pixel.
@@ -21,35 +23,21 @@ const BACKGROUND_PERCENT_MIN: usize = 20;
 /// Compression blurs the background between lines by this much.
 const BACKGROUND_RANGE: u8 = 4;
 
-/// The content of a source at one place.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Sight {
-    /// Little moves, or everything changes in one step. Much of the picture is blank.
-    Slide,
-    /// Text moves or fades on a plain background.
-    MovingPage,
-    /// Anything else, or nothing is known.
-    #[default]
-    Footage,
-}
-
 /// The filters that make the three pictures, within a quarter of a second. They skip the first two frames, because
 /// encoders with a constant bit rate use these to sharpen the keyframe.
 pub(super) fn filters() -> String {
     format!("fps=30,select='eq(n,2)+eq(n,6)+eq(n,10)',scale={WIDTH}:{HEIGHT}:flags=area,format=gray")
 }
 
-impl Sight {
-    pub(super) fn of(pictures: &[u8]) -> Self {
-        let ([first, second, third], []) = pictures.as_chunks::<PICTURE_BYTES>() else { return Self::Footage };
-        let rests = |pair: Pair<'_>| pair.is_slide(MOVING_PERCENT_MAX / 2);
-        if Pair(first, third).is_slide(MOVING_PERCENT_MAX) || rests(Pair(first, second)) || rests(Pair(second, third)) {
-            Self::Slide
-        } else if Pair(first, third).is_page() {
-            Self::MovingPage
-        } else {
-            Self::Footage
-        }
+pub(super) fn sight_of(pictures: &[u8]) -> Sight {
+    let ([first, second, third], []) = pictures.as_chunks::<PICTURE_BYTES>() else { return Sight::Footage };
+    let rests = |pair: Pair<'_>| pair.is_slide(MOVING_PERCENT_MAX / 2);
+    if Pair(first, third).is_slide(MOVING_PERCENT_MAX) || rests(Pair(first, second)) || rests(Pair(second, third)) {
+        Sight::Slide
+    } else if Pair(first, third).is_page() {
+        Sight::MovingPage
+    } else {
+        Sight::Footage
     }
 }
 
@@ -132,28 +120,28 @@ mod tests {
 
     #[test]
     fn slide_may_have_a_small_camera_picture_but_no_large_one() {
-        assert_eq!(Sight::of(&slide_with_camera(WIDTH / 4, HEIGHT / 4)), Sight::Slide);
-        assert_eq!(Sight::of(&slide_with_camera(WIDTH / 2, HEIGHT / 2)), Sight::Footage);
+        assert_eq!(sight_of(&slide_with_camera(WIDTH / 4, HEIGHT / 4)), Sight::Slide);
+        assert_eq!(sight_of(&slide_with_camera(WIDTH / 2, HEIGHT / 2)), Sight::Footage);
     }
 
     #[test]
     fn still_camera_is_recognized_by_texture_or_noise() {
-        assert_eq!(Sight::of(&pictures(|x, y, _| 100 + (x * 3 + y) % 7)), Sight::Footage);
-        assert_eq!(Sight::of(&pictures(|x, y, picture| 100 + (x + y) % 2 * picture)), Sight::Footage);
-        assert_eq!(Sight::of(&pictures(|_, y, _| 100 + y / 3)), Sight::Slide, "a gradient");
+        assert_eq!(sight_of(&pictures(|x, y, _| 100 + (x * 3 + y) % 7)), Sight::Footage);
+        assert_eq!(sight_of(&pictures(|x, y, picture| 100 + (x + y) % 2 * picture)), Sight::Footage);
+        assert_eq!(sight_of(&pictures(|_, y, _| 100 + y / 3)), Sight::Slide, "a gradient");
     }
 
     #[test]
     fn screen_may_scroll_or_change_but_a_film_between_bars_is_none() {
         let page = |x: usize, y: usize| if x < 330 && y % 6 < 4 { (x + y / 6 * 7) * 90 } else { 30 };
-        assert_eq!(Sight::of(&pictures(|x, y, picture| page(x, y + picture * 7))), Sight::MovingPage);
-        assert_eq!(Sight::of(&pictures(|x, y, picture| if picture < 2 { 235 } else { page(x, y) })), Sight::Slide);
+        assert_eq!(sight_of(&pictures(|x, y, picture| page(x, y + picture * 7))), Sight::MovingPage);
+        assert_eq!(sight_of(&pictures(|x, y, picture| if picture < 2 { 235 } else { page(x, y) })), Sight::Slide);
         let upright = |x, y, picture| if (160..320).contains(&x) { x * 7 + y * 3 + picture * 20 } else { 16 };
-        assert_eq!(Sight::of(&pictures(upright)), Sight::Footage);
+        assert_eq!(sight_of(&pictures(upright)), Sight::Footage);
     }
 
     #[test]
     fn missing_picture_is_no_slide() {
-        assert_eq!([Sight::of(&[]), Sight::of(&vec![235; 2 * PICTURE_BYTES])], [Sight::Footage; 2]);
+        assert_eq!([sight_of(&[]), sight_of(&vec![235; 2 * PICTURE_BYTES])], [Sight::Footage; 2]);
     }
 }

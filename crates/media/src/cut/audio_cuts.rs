@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use crate::FrameRate;
+use triton_media_plan::FrameRate;
 
 /// The length of the fade on each side of a cut: 5 ms. A jump in the waveform would click.
 const FADE_SAMPLES: u64 = 240;

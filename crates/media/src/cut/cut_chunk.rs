@@ -8,18 +8,18 @@ use std::{
 
 use bytes::Bytes;
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::{
+    Chunk, FrameRate, Grid, INIT_FILE, Plan, Presentation, RenditionName, Run, Rung, runs, segment_file,
+};
 
-use super::cut_plan::{Run, runs};
 use crate::{
-    Chunk, Encoded, FrameRate, Grid, INIT_FILE, Pipeline, PipelineError, Plan, Presentation, RenditionName,
-    RenditionOutput, Rung, Source,
+    Encoded, Pipeline, PipelineError, RenditionOutput, Source,
     encode::{
         segmenter::write_chunk,
         video_encoder::{EncodeTask, Encoder},
     },
     ffmpeg::runner::private_directory,
     package::fragment::{FragmentError, FragmentedTrack, total_ticks, unexpected},
-    segment_file,
 };
 
 const OPERATION: &str = "cut a chunk";
@@ -145,8 +145,8 @@ impl Collector<'_> {
 fn runs_of(chunk: &Chunk, mut runs: Vec<Run>) -> Vec<Run> {
     let (frames, mut end) = (chunk.start_frame..chunk.start_frame + chunk.frames(), 0);
     runs.retain(|run| {
-        end += run.len();
-        frames.contains(&(end - run.len()))
+        end += run.frame_count();
+        frames.contains(&(end - run.frame_count()))
     });
     runs
 }
@@ -157,7 +157,7 @@ fn chunk_of(runs: &[Run]) -> Chunk {
         index: Grid::BEGINNING_CHUNKS,
         start_frame: runs.first().map_or(0, |run| run.frames.start),
         first_segment: 1,
-        segments: runs.iter().map(|run| u32::try_from(run.len()).unwrap_or(u32::MAX)).collect(),
+        segments: runs.iter().map(|run| u32::try_from(run.frame_count()).unwrap_or(u32::MAX)).collect(),
     }
 }
 

@@ -7,16 +7,13 @@ use mp4_atom::{
 };
 use serde::{Deserialize, Serialize};
 use tracing::subscriber::{NoSubscriber, with_default};
+use triton_media_plan::{Presentation, RenditionName, SegmentInfo};
 
 use crate::{
-    PipelineError, Presentation, RenditionName, SegmentInfo, Track,
+    PipelineError,
     package::fragment::{FragmentError, Sample, append_samples, unexpected},
 };
 
-/// The blob with the beginning of the file.
-pub const HEAD_FILE: &str = "download-head";
-/// The blob with the list of the [`Part`]s that follow, as JSON.
-pub const PARTS_FILE: &str = "download-parts.json";
 /// A segment describes its samples within this many bytes from its start.
 pub const SEGMENT_HEAD_BYTES_MAX: u64 = 64 * 1024;
 /// Ticks per second of the durations of the whole file.
@@ -49,18 +46,6 @@ struct IndexedTrack {
     composition: Vec<CttsEntry>,
     /// For each segment, its position in the media of the file and its number of samples.
     chunks: Vec<(u64, u32)>,
-}
-
-impl Presentation {
-    /// The tracks of the download: the best rendition of the ladder, and all audio.
-    pub fn download_tracks(&self) -> Vec<&Track> {
-        self.video
-            .first()
-            .map(|best| &best.track)
-            .into_iter()
-            .chain(self.audio.iter().map(|audio| &audio.track))
-            .collect()
-    }
 }
 
 impl Index {
@@ -124,7 +109,7 @@ impl Index {
     fn movie(&self, presentation: &Presentation, media_start: u64) -> Moov {
         let numbered = (1..).zip(&self.tracks);
         let mut trak: Vec<Trak> = numbered.filter_map(|(track_id, track)| track.trak(track_id, media_start)).collect();
-        for (position, (trak, audio)) in trak.iter_mut().skip(1).zip(&presentation.audio).enumerate() {
+        for (position, (trak, audio)) in trak.iter_mut().skip(1).zip(presentation.audio()).enumerate() {
             // Players would mix audio tracks that are not alternatives of each other.
             (trak.tkhd.alternate_group, trak.tkhd.enabled) = (1, position == 0);
             let is_code = |code: &&String| code.len() == 3 && code.bytes().all(|byte| byte.is_ascii_lowercase());

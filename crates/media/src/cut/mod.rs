@@ -5,11 +5,9 @@
 
 mod audio_cuts;
 mod cut_chunk;
-mod cut_plan;
 pub mod download;
 mod peaks;
 
 pub(crate) use audio_cuts::cut_audio_graph;
 pub use cut_chunk::UncutSegments;
-pub use cut_plan::{CutError, CutPlan};
 pub use peaks::PEAK_INTERVAL_MS;

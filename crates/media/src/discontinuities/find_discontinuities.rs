@@ -4,9 +4,10 @@ use std::ops::Range;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::{Demuxer, Discontinuity};
 
 use super::{
-    Discontinuity, Window,
+    Window,
     mpeg_packets::change_times,
     ogg_pages::{SongFinder, for_each_page},
     recordings::{RecordingFinder, has_jump},
@@ -14,7 +15,7 @@ use super::{
 use crate::{
     Pipeline,
     error::PipelineError,
-    probe::{sniff::Demuxer, source_info::Source, truncation::total_bytes},
+    probe::{source::Source, truncation::total_bytes},
 };
 
 const OPERATION: &str = "look for joined recordings";

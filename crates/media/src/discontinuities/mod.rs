@@ -17,23 +17,14 @@ use futures_util::{
     Stream, StreamExt, TryStreamExt,
     stream::{self, BoxStream},
 };
-use serde::{Deserialize, Serialize};
+use triton_media_plan::{Demuxer, Discontinuity};
 
-use crate::probe::{sniff::Demuxer, source_info::Source};
+use crate::probe::source::Source;
 use mpeg_packets::change_times;
 use ogg_pages::{PAGE_BYTES_MAX, for_each_page, make_continuous};
 
 /// The maximum number of discontinuities found in one source.
 const DISCONTINUITIES_MAX: usize = 2_000;
-
-/// The place in a source where another recording begins.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Discontinuity {
-    /// The offset of the recording's first packet, in bytes.
-    pub offset: u64,
-    /// Added to all timestamps up to the next discontinuity, in ticks of the container's clock.
-    pub shift: u64,
-}
 
 /// The discontinuities of a source that has at least one. The container determines where the timestamps are.
 #[derive(Debug)]

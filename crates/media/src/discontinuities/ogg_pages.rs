@@ -1,6 +1,8 @@
 //! Ogg pages (RFC 3533, section 6), and recordings of internet radio, which have one stream for each song. Pure.
 
-use super::{DISCONTINUITIES_MAX, Discontinuity};
+use triton_media_plan::Discontinuity;
+
+use super::DISCONTINUITIES_MAX;
 
 /// Size of a page with all 255 segments, each of 255 bytes.
 pub(super) const PAGE_BYTES_MAX: usize = HEADER_BYTES + 255 + 255 * 255;

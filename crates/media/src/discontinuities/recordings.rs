@@ -1,7 +1,9 @@
 //! Finds the discontinuities of MPEG streams from the times of their packets. Pure.
 
+use triton_media_plan::Discontinuity;
+
 use super::{
-    DISCONTINUITIES_MAX, Discontinuity,
+    DISCONTINUITIES_MAX,
     mpeg_packets::{PacketTimes, TICKS_PER_SECOND, elapsed, later},
 };
 

@@ -4,12 +4,12 @@ use std::path::Path;
 
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::{BLOCK_SAMPLES, EarlyPiece, EarlyTrack, Plan, SAMPLE_RATE};
 
-use super::{EarlyPiece, EarlyTrack};
 use crate::{
     Pipeline,
     encode::{
-        audio_track::{BLOCK_SAMPLES, ENCODER_FILE, PRIMING_BLOCKS, SAMPLE_RATE, aac_output},
+        audio_track::{ENCODER_FILE, PRIMING_BLOCKS, aac_output},
         encoded::{Encoded, RenditionOutput},
         filters::endless_audio,
         segmenter::write_file,
@@ -18,8 +18,7 @@ use crate::{
     error::PipelineError,
     ffmpeg::{command::ProgressReader, runner::private_directory},
     package::fragment::{FragmentError, FragmentedTrack},
-    plan::Plan,
-    probe::source_info::Source,
+    probe::source::Source,
 };
 
 /// The blocks that are encoded before and after a piece, and then dropped. Blocks of AAC overlap, so a hard edge would click.

@@ -1,6 +1,6 @@
 //! Decoding takes most of the time of an early piece, so the decoder may take shortcuts. Pure.
 
-use crate::plan::Plan;
+use triton_media_plan::Plan;
 
 /// The pixels per second that one processor decodes beside a viewer's browser, with room for catching up.
 const H264_PIXELS_PER_SECOND: f64 = 50e6;

@@ -4,8 +4,8 @@ use std::{path::Path, time::Duration};
 
 use futures_util::future::BoxFuture;
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::{Chunk, EarlyPiece, FrameRate, Plan};
 
-use super::EarlyPiece;
 use crate::{
     Pipeline,
     encode::{
@@ -21,8 +21,7 @@ use crate::{
         runner::{RunError, private_directory},
     },
     package::fragment::{FragmentError, FragmentedTrack, total_ticks},
-    plan::{Plan, frame_rate::FrameRate, grid::Chunk},
-    probe::source_info::Source,
+    probe::source::Source,
 };
 
 const OPERATION: &str = "encode the early video";

@@ -7,8 +7,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use tokio::{io::AsyncWriteExt as _, sync::Semaphore};
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::{Chunk, Demuxer, Plan, SourceInfo, segment_file};
 
-use super::encoded::{RenditionOutput, Segment, segment_file};
+use super::encoded::{RenditionOutput, Segment};
 use crate::{
     Pipeline,
     content::frame_sizes::FrameSizes,
@@ -20,14 +21,11 @@ use crate::{
     },
     package::cmaf::{TRACK_ID, segment_head},
     plan::{
-        Plan,
-        grid::Chunk,
         mp4_index::{VideoTrack, frame_sizes, samples_end},
         passthrough::{PassthroughTrack, Rejection, begins_with_idr, has_only_whole_units, span},
     },
     probe::{
-        sniff::Demuxer,
-        source_info::{Source, SourceInfo},
+        source::Source,
         truncation::{NextBox, next_box},
     },
 };

@@ -10,7 +10,7 @@ use super::{
     video_encoder::EncodeTask,
     video_input::Seek,
 };
-use crate::Plan;
+use triton_media_plan::Plan;
 
 /// How far before a chunk the first attempt begins if there is an index. It covers the frames that are shown before their
 /// keyframe.

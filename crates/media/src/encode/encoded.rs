@@ -4,23 +4,9 @@ use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
 use tempfile::TempDir;
+use triton_media_plan::{RenditionName, SegmentInfo, Track};
 
-use crate::{package::fragment::FragmentedTrack, plan::rendition_name::RenditionName};
-
-/// The file name of every rendition's init segment.
-pub const INIT_FILE: &str = "init.mp4";
-
-/// The file name of media segment `number`. Numbers start at 1 and continue over the whole rendition.
-/// Segment 7 is `seg-00007.m4s`.
-pub fn segment_file(number: u32) -> String {
-    format!("seg-{number:05}.m4s")
-}
-
-/// The number of the media segment with this file name.
-pub fn segment_number(file: &str) -> Option<u32> {
-    let number = file.strip_prefix("seg-")?.strip_suffix(".m4s")?.parse().ok()?;
-    (number > 0 && segment_file(number) == file).then_some(number)
-}
+use crate::package::fragment::FragmentedTrack;
 
 /// The result of one encoding. Dropping it deletes its files.
 #[derive(Debug)]
@@ -55,6 +41,22 @@ pub struct RenditionOutput {
 }
 
 impl RenditionOutput {
+    /// The part of a track that this encoder run produced.
+    pub fn track(&self) -> Track {
+        let info = |segment: &Segment| SegmentInfo {
+            number: segment.number,
+            duration_ticks: segment.duration_ticks,
+            bytes_len: segment.bytes_len,
+        };
+        Track {
+            name: self.rendition.clone(),
+            codecs: self.codecs.clone(),
+            timescale: self.timescale,
+            segments: self.segments.iter().map(info).collect(),
+            bandwidth: None,
+        }
+    }
+
     /// Segments that were cut from an encoder's file.
     pub(crate) fn of(track: &FragmentedTrack, rendition: RenditionName, segments: Vec<Segment>) -> Self {
         Self { rendition, init: track.init.clone(), codecs: track.codecs.clone(), timescale: track.timescale, segments }

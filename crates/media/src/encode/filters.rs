@@ -3,12 +3,13 @@
 use std::fmt::Write;
 
 use super::{repeats::without_repeats, video_encoder::EncodeTask, video_input::Seek};
+use triton_media_plan::{
+    AudioTrack, Colour, Demuxer, Gamut, HeldFrame, Mending, Plan, Rung, SourceInfo, Timestamp, VideoStream,
+};
+
 use crate::{
-    AudioTrack, Demuxer, Mending,
     cut::cut_audio_graph,
     extract::{small_poster::BOTH_SIZES, storyboard::Storyboard},
-    plan::{Plan, ladder::Rung},
-    probe::source_info::{Colour, Gamut, HeldFrame, SourceInfo, Timestamp, VideoStream},
 };
 
 /// A file in ffmpeg's working directory. It lists every output frame before the window is cut out. It grows
@@ -286,7 +287,7 @@ fn push(graph: &mut String, text: std::fmt::Arguments<'_>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{FrameRate, plan::ladder::ladder};
+    use triton_media_plan::{FrameRate, ladder};
 
     fn sizes_and_parents(width: u32, height: u32, copied: usize) -> Vec<(u32, Option<u32>)> {
         let rungs = ladder(width, height, FrameRate::ALL[2]).split_off(copied);

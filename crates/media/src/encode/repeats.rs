@@ -1,6 +1,6 @@
 //! Builds the filters that leave out the repeated pictures of a screen. Pure.
 
-use crate::{Chunk, FrameRate};
+use triton_media_plan::{Chunk, FrameRate};
 
 /// A picture is repeated if the sum of its differences stays within this in each block of 8x8. That is less than one level.
 const BLOCK_DIFFERENCE_MAX: u32 = 63;

@@ -7,6 +7,7 @@
 use std::{path::Path, sync::atomic::Ordering};
 
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::SourceInfo;
 
 use super::{
     chunk_attempts::{Attempt, last_frame},
@@ -15,7 +16,7 @@ use super::{
     video_input::VideoInput,
 };
 use crate::{
-    Pipeline, PipelineError, Source, SourceInfo,
+    Pipeline, PipelineError, Source,
     ffmpeg::{
         messages::{reports_missing_reference, reports_wrong_pictures, user_message},
         runner::{RunError, private_directory},

@@ -5,10 +5,11 @@ use std::ops::Range;
 use std::path::Path;
 
 use tempfile::TempDir;
+use triton_media_plan::{Chunk, FrameRate, Rung, segment_file};
 
 use super::{
     chunk_attempts::last_frame,
-    encoded::{Encoded, RenditionOutput, Segment, segment_file},
+    encoded::{Encoded, RenditionOutput, Segment},
     filters::Window,
     video_chunk::encoder_file,
     video_encoder::EncodeTask,
@@ -16,7 +17,6 @@ use super::{
 use crate::{
     error::PipelineError,
     package::fragment::{FragmentError, FragmentedTrack, total_ticks},
-    plan::{frame_rate::FrameRate, grid::Chunk, ladder::Rung},
 };
 
 /// Cuts the encoder's output for all rungs into segments.

@@ -1,6 +1,6 @@
 //! Generates the still image of an audio-only file without cover art: bars like those of a level meter. Pure.
 
-use crate::FrameRate;
+use triton_media_plan::FrameRate;
 
 /// Width and height of the image.
 pub(crate) const SYMBOL_SIZE: [u32; 2] = [640, 360];

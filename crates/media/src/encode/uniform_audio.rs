@@ -10,6 +10,7 @@ use rustix::fd::OwnedFd;
 use rustix::fs::{CWD, FileType, Mode, OFlags, mknodat, open};
 use rustix::io::Errno;
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::{AudioTrack, Demuxer, SourceInfo, Timestamp};
 
 use crate::{
     Pipeline,
@@ -17,10 +18,7 @@ use crate::{
         command::Arguments,
         runner::{Invocation, RunError, Sink, run, run_with_input},
     },
-    probe::{
-        sniff::Demuxer,
-        source_info::{AudioTrack, Source, SourceInfo, Timestamp},
-    },
+    probe::source::Source,
 };
 
 /// The name of the pipe in the working directory of the first run.

@@ -5,6 +5,7 @@ use std::{path::Path, time::Duration};
 
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::{Grid, Plan};
 
 use super::{
     chunk_attempts::{Attempt, attempts, first_frame},
@@ -17,14 +18,13 @@ use super::{
 use crate::{
     Pipeline,
     early::decoder_options::decoder_options,
-    error::PipelineError,
+    error::{PipelineError, SourceFault},
     ffmpeg::{
         command::ProgressReader,
         messages::{REPORT_ALL_DAMAGE, blames_source, reports_damage, user_message},
         runner::{RunError, private_directory},
     },
-    plan::{Plan, grid::Grid},
-    probe::source_info::Source,
+    probe::source::Source,
     processors,
 };
 
@@ -165,7 +165,7 @@ impl Pipeline {
                 Some(first) if first <= attempt.window.start => {}
                 _ if attempt.is_held => continue,
                 None if attempt.seek.is_none() && chunk.start_frame == 0 => {
-                    return Err(task.plan.info.video.undecodable(user_message(&stderr)).into());
+                    return Err(SourceFault::undecodable(&task.plan.info.video, user_message(&stderr)).into());
                 }
                 _ if attempt.seek.is_none() => {}
                 found => {
@@ -269,7 +269,7 @@ pub(crate) fn fraction(done: u64, of: u64) -> f32 {
 fn pipeline_error(error: RunError, operation: &str, task: EncodeTask<'_>) -> PipelineError {
     match error {
         RunError::Failed { stderr, .. } if task.chunk.index == 0 && blames_source(&stderr) => {
-            task.plan.info.video.undecodable(user_message(&stderr)).into()
+            SourceFault::undecodable(&task.plan.info.video, user_message(&stderr)).into()
         }
         other => other.for_operation(operation),
     }

@@ -1,11 +1,9 @@
 //! Builds the options of the video encoders.
 
 use super::{filters::Window, video_chunk::encoder_file};
-use crate::{
-    Pipeline,
-    ffmpeg::command::Arguments,
-    plan::{Plan, grid::Chunk, ladder::Rung},
-};
+use triton_media_plan::{Chunk, Plan, Rung};
+
+use crate::{Pipeline, ffmpeg::command::Arguments};
 
 /// x264's constant quality. The rung caps the bit rate.
 const X264_CRF: f32 = 23.0;

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::{Colour, SourceInfo, VideoStream};
 
 use super::{
     filters::{held_frame, source_frames},
@@ -16,10 +17,7 @@ use crate::{
         command::Arguments,
         runner::{Invocation, RunError, Sink, run},
     },
-    probe::{
-        source_info::{Colour, Source, SourceInfo, VideoStream},
-        streams::may_have_broken_frames,
-    },
+    probe::{source::Source, streams::may_have_broken_frames},
 };
 
 /// The place at which a run begins to read. The times are on the container's clock.

@@ -1,7 +1,7 @@
 //! Generates a video of the audio waveform. Plans up to version 0.3.0 have one for audio-only files, and their cuts and unfinished
 //! chunks have to match it. Pure.
 
-use crate::probe::source_info::VideoStream;
+use triton_media_plan::VideoStream;
 
 /// Width and height of the generated video.
 const WAVEFORM_SIZE: [u32; 2] = [640, 360];

@@ -4,8 +4,9 @@ use std::collections::HashMap;
 
 use serde::Deserialize;
 use triton_api::rest::video::Chapter;
+use triton_media_plan::Timestamp;
 
-use crate::probe::{ffprobe_output::Report, source_info::Timestamp};
+use crate::probe::ffprobe_output::Report;
 
 /// The maximum number of chapters. Later ones are ignored.
 const CHAPTERS_MAX: usize = 200;

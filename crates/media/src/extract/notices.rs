@@ -1,12 +1,9 @@
 //! Finds the facts about a source that its owner should know, such as parts that viewers do not get. Pure.
 
 use triton_api::rest::file_notice::{FileNotice, kind};
+use triton_media_plan::{AUDIO_TRACKS_MAX, VideoStream};
 
-use crate::plan::AUDIO_TRACKS_MAX;
-use crate::probe::{
-    ffprobe_output::{Report, Stream},
-    source_info::VideoStream,
-};
+use crate::probe::ffprobe_output::{Report, Stream};
 
 /// Subtitle codecs that store pictures of text, as ffprobe names them.
 const PICTURE_CODECS: [&str; 4] = ["dvd_subtitle", "dvb_subtitle", "hdmv_pgs_subtitle", "xsub"];

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use bytes::Bytes;
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::{HeldFrame, SourceInfo};
 
 use super::small_poster;
 use crate::{
@@ -17,7 +18,7 @@ use crate::{
         command::Arguments,
         runner::{RunError, private_directory},
     },
-    probe::source_info::{HeldFrame, Source, SourceInfo},
+    probe::source::Source,
 };
 
 const OPERATION: &str = "make the poster";

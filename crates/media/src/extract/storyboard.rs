@@ -8,13 +8,13 @@ use std::path::Path;
 
 use bytes::Bytes;
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::{Track, VideoRendition};
 
 use crate::{
     Pipeline,
     encode::{filters::tiles_graph, video_input::InputContext},
     error::PipelineError,
     ffmpeg::runner::private_directory,
-    package::presentation::{Track, VideoRendition},
 };
 
 const OPERATION: &str = "make the storyboard";
@@ -124,7 +124,7 @@ fn clock(ms: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::package::presentation::tests::{track, video_rendition};
+    use crate::sample_track::track;
 
     #[test]
     fn cues_cover_the_video_and_point_into_the_sprite() {
@@ -137,12 +137,18 @@ mod tests {
 
     #[test]
     fn only_segments_that_contain_a_tile_are_read() {
-        let short = video_rendition("240p", 240, &[(120_120, 1), (120_120, 1), (30_030, 1)]);
+        let short = VideoRendition {
+            track: track(30_000, &[120_120, 120_120, 30_030]),
+            width: 426,
+            height: 240,
+            frame_rate: "30000/1001".parse().unwrap(),
+            has_captions: false,
+        };
         let board = Storyboard::of(&short);
         assert_eq!((board.tiles, board.interval_ms, board.height), (10, 1000, 90));
         assert_eq!(board.segments(&short.track), [1, 2, 3]);
         // 1000 s in segments of 4 s: a tile every 10 s.
-        let long = VideoRendition { track: track("240p", "avc1", 1000, &[(4000, 1); 250]), ..short };
+        let long = VideoRendition { track: track(1000, &[4000; 250]), ..short };
         let numbers = Storyboard::of(&long).segments(&long.track);
         assert_eq!(numbers.len(), 100);
         assert_eq!(numbers[..5], [1, 3, 6, 8, 11]);

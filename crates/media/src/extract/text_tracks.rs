@@ -4,6 +4,7 @@ use std::path::Path;
 
 use tokio_util::sync::CancellationToken;
 use triton_api::Language;
+use triton_media_plan::SourceInfo;
 
 use super::notices::Notice;
 use crate::{
@@ -13,7 +14,7 @@ use crate::{
         messages::{blames_source, reports_undecodable_text, user_message},
         runner::{RunError, private_directory, run},
     },
-    probe::source_info::{Source, SourceInfo},
+    probe::source::Source,
 };
 
 const OPERATION: &str = "read the captions";

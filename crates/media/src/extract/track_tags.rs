@@ -4,14 +4,9 @@
 //! get a private-use part (RFC 5646, section 2.2.7), such as `en-x-2`, and a label that tells them apart.
 
 use triton_api::Language;
+use triton_media_plan::{TextTrack, bcp47, titled_variant};
 
-use crate::{
-    package::language_code::{bcp47, titled_variant},
-    probe::{
-        ffprobe_output::{Report, Stream},
-        source_info::TextTrack,
-    },
-};
+use crate::probe::ffprobe_output::{Report, Stream};
 
 /// Parts of the names that programs give to every track of an MP4, in lower case.
 const GENERIC_HANDLERS: [&str; 5] = ["handler", "core media", "gpac", "produced by", "@"];
@@ -103,13 +98,6 @@ impl Stream {
         let names = self.joined_names();
         let has_any = |parts: &[&str]| parts.iter().any(|part| names.contains(part));
         self.has_disposition("forced") || (has_any(&["sign", "song", "forced"]) && !has_any(&["full", "dialog"]))
-    }
-}
-
-impl TextTrack {
-    /// The language tag, or `und` if the container does not name one.
-    pub fn language(&self) -> Language {
-        self.language.clone().unwrap_or_else(Language::undetermined)
     }
 }
 

@@ -5,13 +5,11 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::{run_clock::Partners, runner::Invocation};
+use triton_media_plan::{Demuxer, EntryPoints, SourceInfo};
+
 use crate::{
     Limits, NICENESS_MAX, Pipeline,
-    probe::{
-        entry_points::EntryPoints,
-        sniff::Demuxer,
-        source_info::{Source, SourceInfo},
-    },
+    probe::source::Source,
     sandbox::{Policy, ProcessLimits},
 };
 
@@ -216,7 +214,7 @@ impl Pipeline {
             arguments.option("-ss", format!("{seconds:.6}"));
         }
         let entry_points = info.video.entry_points.as_ref().filter(|_| info.demuxer == Demuxer::Matroska);
-        match entry_points.and_then(|points| points.address(source, seek_seconds?)) {
+        match entry_points.and_then(|points| points.address(source.url().as_str(), seek_seconds?)) {
             Some(address) => arguments.option("-protocol_whitelist", EntryPoints::PROTOCOLS).option("-i", address),
             None => arguments.option("-i", source.url()),
         };

@@ -90,9 +90,10 @@ impl EncodingMemory {
 #[cfg(test)]
 mod tests {
     use futures_util::FutureExt as _;
+    use triton_media_plan::{FrameRate, Rung, ladder};
 
     use super::*;
-    use crate::{FrameRate, Rung, encode::video_encoder::Encoder, ladder};
+    use crate::encode::video_encoder::Encoder;
 
     #[tokio::test]
     async fn caller_that_needs_more_than_all_permits_runs_alone() {

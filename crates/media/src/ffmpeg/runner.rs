@@ -24,7 +24,7 @@ use super::{
 };
 use crate::{
     error::{DISK_FULL, PipelineError},
-    probe::source_info::{Break, Source},
+    probe::source::{Break, Source},
 };
 
 /// Only the last bytes of a program's standard error are kept.

@@ -13,10 +13,11 @@ use futures_util::{Stream, StreamExt as _, stream};
 use serde_json::Value;
 use tokio::{io::AsyncWriteExt as _, net::unix::pipe, sync::mpsc};
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::{LIVE_AUDIO_BPS, LiveFormat, Rung, SAMPLE_RATE};
 
-use super::{AUDIO_BPS, Container, LiveFormat, LiveSegment, SAMPLE_RATE, segments::Splitter};
+use super::{Container, LiveSegment, segments::Splitter};
 use crate::{
-    Pipeline, PipelineError, Rung,
+    Pipeline, PipelineError,
     encode::sound_symbol::{SYMBOL_SIZE, symbol_frames},
     ffmpeg::{
         command::Arguments,
@@ -212,7 +213,7 @@ impl Pipeline {
             .option("-g", format.segment_frames() / task.frame_step)
             .option("-video_track_timescale", format.frame_rate.timescale())
             .words("-c:a aac -ac 2")
-            .option("-b:a", AUDIO_BPS)
+            .option("-b:a", LIVE_AUDIO_BPS)
             .words("-map_metadata -1 -map_chapters -1 -fflags +bitexact -flush_packets 1 -frag_duration 30000")
             .words("-movflags +empty_moov+default_base_moof+skip_trailer -f mp4 pipe:1");
         arguments

@@ -5,8 +5,8 @@ use std::collections::VecDeque;
 use bytes::{Bytes, BytesMut};
 use mp4_atom::{Decode as _, Encode as _, Moof, Moov};
 use tracing::subscriber::{NoSubscriber, with_default};
+use triton_media_plan::{BLOCK_SAMPLES, LiveFormat, PLACE_BOX, Place};
 
-use super::{BLOCK_SAMPLES, LiveFormat};
 use crate::{
     PipelineError,
     package::{
@@ -17,8 +17,6 @@ use crate::{
 
 /// The most output that may wait for the rest of its segment.
 const WAITING_BYTES_MAX: usize = 64 << 20;
-/// The beginning of the box that ends an audio segment after a gap. Players skip boxes of the kind `free`.
-const PLACE_BOX: &[u8] = b"\0\0\0\x11freelive";
 
 /// One segment of all renditions.
 #[derive(Debug)]
@@ -36,34 +34,6 @@ struct TrackPart {
     samples: Vec<Sample>,
     sample_ticks: u32,
     media: Vec<u8>,
-}
-
-/// The place of a segment in a broadcast. *Fillers* stand for the time in which nothing has arrived, which the original lacks.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Place {
-    /// The number in the manifests.
-    pub number: u32,
-    /// The number of segments up to this one that are not fillers.
-    pub recorded: u32,
-    pub is_filler: bool,
-}
-
-impl Place {
-    /// The place of the audio segment with this number.
-    pub fn of(number: u32, audio: &[u8]) -> Self {
-        match audio.last_chunk::<17>().and_then(|end| end.strip_prefix(PLACE_BOX)) {
-            Some(&[a, b, c, d, flag]) => {
-                Self { number, recorded: u32::from_be_bytes([a, b, c, d]).min(number), is_filler: flag == 1 }
-            }
-            _ => Self { number, recorded: number, is_filler: false },
-        }
-    }
-
-    /// The place after this one.
-    #[must_use]
-    pub fn next(self, is_filler: bool) -> Self {
-        Self { number: self.number + 1, recorded: self.recorded + u32::from(!is_filler), is_filler }
-    }
 }
 
 impl LiveSegment {

@@ -1,15 +1,12 @@
 //! Chooses the video for an audio-only file: its cover art, or a generated symbol.
 
+use triton_media_plan::{Colour, FrameRate, Gamut, HeldFrame, Timestamp, VideoStream};
+
 use crate::{
-    FrameRate, Pipeline,
+    Pipeline,
     encode::sound_symbol::SYMBOL_SIZE,
     error::{PipelineError, SourceFault},
-    probe::{
-        ffprobe::Probe,
-        ffprobe_output::Report,
-        first_frame::Frame,
-        source_info::{Colour, Gamut, HeldFrame, Timestamp, VideoStream},
-    },
+    probe::{ffprobe::Probe, ffprobe_output::Report, first_frame::Frame},
 };
 
 /// The largest cover art, in lines. A larger image would waste space, because it stays on screen for the whole file and

@@ -3,19 +3,10 @@
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::{Demuxer, Grid, Plan, SourceInfo, Tuning, audio_plans};
 
-use super::{
-    Plan, audio_plans,
-    grid::Grid,
-    passthrough::{Boundaries, Rejection, begins_with_idr},
-    tuning::Tuning,
-};
-use crate::{
-    Demuxer, Pipeline,
-    error::PipelineError,
-    live::largest_size,
-    probe::source_info::{Source, SourceInfo},
-};
+use super::passthrough::{Boundaries, Rejection, begins_with_idr};
+use crate::{Pipeline, error::PipelineError, live::largest_size, probe::source::Source};
 
 /// Bytes read from the start of each keyframe. The encoder's metadata comes before the frame itself.
 const HEAD_BYTES: u64 = 4096;

@@ -12,14 +12,12 @@ use std::ops::Range;
 
 use bytes::Bytes;
 use mp4_atom::{Avc1, Matrix, StszSamples};
+use triton_media_plan::{Colour, FrameRate, Rung, SourceInfo};
 
-use super::{frame_rate::FrameRate, ladder::Rung, mp4_index::VideoTrack};
-use crate::{
-    package::{
-        cmaf::{codec_string, init_segment},
-        fragment::Sample,
-    },
-    probe::source_info::{Colour, SourceInfo},
+use super::mp4_index::VideoTrack;
+use crate::package::{
+    cmaf::{codec_string, init_segment},
+    fragment::Sample,
 };
 
 /// Segments are about as long as the ones we encode, and never longer than `SEGMENT_SECONDS_MAX`.

@@ -1,7 +1,7 @@
 //! Finds frames of MPEG audio in files that begin with something else. Cut songs and recorded radio streams begin in
 //! the middle of a frame, and some files begin with zeros.
 
-use super::sniff::Demuxer;
+use triton_media_plan::Demuxer;
 
 /// So many frames in a row with the same format do not occur by chance.
 const FRAMES_MIN: usize = 3;

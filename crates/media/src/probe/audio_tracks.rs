@@ -3,11 +3,9 @@
 //! Cameras and broadcasters store the left and the right side as two tracks with one channel each. They are combined
 //! into one track here, because each alone lacks the other side.
 
-use super::{
-    ffprobe_output::{Report, Stream},
-    sniff::Demuxer,
-    source_info::AudioTrack,
-};
+use triton_media_plan::{AudioTrack, Demuxer};
+
+use super::ffprobe_output::{Report, Stream};
 
 /// ffmpeg guesses the places of up to this many channels if the source does not name them.
 const GUESSED_CHANNELS_MAX: u32 = 8;

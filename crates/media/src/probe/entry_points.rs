@@ -2,10 +2,10 @@
 //! target of each seek.
 
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
-use serde::{Deserialize, Serialize};
+use triton_media_plan::{Demuxer, EntryPoints};
 
 use super::{ffprobe::Probe, packet_times::Keyframe};
-use crate::{Demuxer, Pipeline, PipelineError, Source};
+use crate::{Pipeline, PipelineError, Source};
 
 const CLUSTER_ID: [u8; 4] = [0x1F, 0x43, 0xB6, 0x75];
 /// The header names this element if the file has an index.
@@ -19,28 +19,6 @@ const POINTS_MAX: usize = 256;
 const REQUESTS_MAX: usize = 8;
 /// Recorders begin a cluster with each keyframe. Some audio may come first.
 const SEARCHED_BYTES: u64 = 8192;
-/// ffmpeg seeks slightly before its target.
-const MARGIN_SECONDS: f64 = 0.5;
-
-/// The places at which ffmpeg can begin to read a file, after its header.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct EntryPoints {
-    header_bytes: u64,
-    /// The times of keyframes on the container's clock, with the positions of their clusters.
-    clusters: Vec<(f64, u64)>,
-}
-
-impl EntryPoints {
-    /// The protocols that [`Self::address`] needs. The demuxer of Matroska opens no addresses itself.
-    pub(crate) const PROTOCOLS: &str = "concat,subfile,http,tcp";
-
-    /// ffmpeg's address of the source without the clusters that a seek to this time does not need.
-    pub(crate) fn address(&self, source: &Source, seek_seconds: f64) -> Option<String> {
-        let (_, start) = self.clusters.iter().rfind(|(seconds, _)| seconds + MARGIN_SECONDS <= seek_seconds)?;
-        let url = source.url();
-        Some(format!("concat:subfile,,start,0,end,{},,:{url}|subfile,,start,{start},end,0,,:{url}", self.header_bytes))
-    }
-}
 
 impl Pipeline {
     /// Returns `None` if the source needs none. `keyframes` are those of the video track, if they have been read already.

@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::{Demuxer, Timestamp};
 
 use super::{
     ffprobe_output::{Report, Stream},
     first_frame::{Frame, has_few_references},
     packet_times::PacketScan,
-    sniff::{Demuxer, SNIFF_BYTES, audio_container, id3_tags_len, sniff},
-    source_info::{Source, Timestamp},
+    sniff::{SNIFF_BYTES, audio_container, id3_tags_len, sniff},
     streams::may_have_broken_frames,
 };
 use crate::{
@@ -20,6 +20,7 @@ use crate::{
         messages::{blames_source, unopened_codec, user_message},
         runner::{Invocation, RunError, capture, run},
     },
+    probe::source::Source,
 };
 
 const OPERATION: &str = "probe the source";

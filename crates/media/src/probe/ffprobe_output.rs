@@ -3,14 +3,14 @@
 use std::collections::HashMap;
 
 use serde::Deserialize;
+use triton_media_plan::{Demuxer, FrameRate, Timestamp};
 
-use super::{first_frame::Frame, sniff::Demuxer, source_info::Timestamp};
+use super::first_frame::Frame;
 use crate::{
     Limits,
     error::SourceFault,
     extract::{file_chapters::StoredChapter, text_tracks::TEXT_CODECS},
     ffmpeg::command::{VIDEO_CODECS, is_supported_audio},
-    plan::frame_rate::FrameRate,
 };
 
 /// Accepted sampling rates in Hz, from telephones to laboratory equipment.

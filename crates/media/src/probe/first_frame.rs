@@ -1,8 +1,7 @@
 //! Properties of the first decoded frame, which are more reliable than those of the container. Pure.
 
 use serde::Deserialize;
-
-use super::source_info::{Colour, Gamut};
+use triton_media_plan::{Colour, Gamut};
 
 /// The matrices that ffmpeg 7 can convert from.
 const CONVERTIBLE: [&str; 7] = ["unknown", "bt709", "fcc", "bt470bg", "smpte170m", "smpte240m", "bt2020nc"];

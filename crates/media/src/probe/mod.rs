@@ -10,7 +10,7 @@ pub(crate) mod first_frame;
 mod output_rate;
 pub(crate) mod packet_times;
 pub mod sniff;
-pub(crate) mod source_info;
+pub(crate) mod source;
 pub(crate) mod streams;
 pub(crate) mod time_range;
 pub(crate) mod truncation;
@@ -20,7 +20,7 @@ pub(crate) mod variable_rate;
 use tokio_util::sync::CancellationToken;
 
 use super::{
-    Discontinuity, FrameRate, Pipeline, Sight,
+    Pipeline,
     error::{PipelineError, SourceFault},
     extract::text_tracks::MATROSKA_WEBVTT,
 };
@@ -28,9 +28,9 @@ use ffprobe::{Probe, parse};
 use ffprobe_output::{Report, Stream};
 use first_frame::Frame;
 use packet_times::{Keyframe, PacketScan};
-use sniff::Demuxer;
-use source_info::{DEEP_SEARCH, Source, SourceInfo, Timestamp, VideoStream};
+use source::Source;
 use time_range::{PlaybackRange, VideoSpan, audio_span};
+use triton_media_plan::{DEEP_SEARCH, Demuxer, Discontinuity, FrameRate, Sight, SourceInfo, Timestamp, VideoStream};
 
 /// Length of the part at the end of a source that is read to find out when it ends.
 const TAIL_SECONDS: f64 = 5.0;

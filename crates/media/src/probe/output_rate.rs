@@ -5,7 +5,9 @@ use super::{
     ffprobe_output::Stream,
     variable_rate::{FRAMES_MEASURED, measured_rate, slower_rate},
 };
-use crate::{Demuxer, FrameRate, Pipeline, PipelineError};
+use triton_media_plan::{Demuxer, FrameRate};
+
+use crate::{Pipeline, PipelineError};
 
 /// The number of frames whose times fit into one answer of ffprobe: five hours at 15 per second.
 const FRAMES_CHECKED_MAX: usize = 270_000;

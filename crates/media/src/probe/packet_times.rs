@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::source_info::Timestamp;
 use crate::{Limits, error::SourceFault};
+use triton_media_plan::Timestamp;
 
 /// The longest gap allowed between packets of an audio-only file. Encoders that send nothing during silence still
 /// send a packet every second.

@@ -2,10 +2,11 @@
 
 use std::ops::Range;
 
+use triton_media_plan::Demuxer;
+
 use super::{
     ffprobe_output::{Report, Stream, clock_seconds},
     packet_times::PacketScan,
-    sniff::Demuxer,
     time_range::VideoSpan,
 };
 use crate::ffmpeg::command::VIDEO_CODECS;

@@ -5,11 +5,9 @@
 
 use std::ops::Range;
 
-use super::{
-    packet_times::{GAP_MAX, PacketScan, Run},
-    source_info::{HeldFrame, Timestamp},
-};
-use crate::plan::frame_rate::FrameRate;
+use triton_media_plan::{FrameRate, HeldFrame, Timestamp};
+
+use super::packet_times::{GAP_MAX, PacketScan, Run};
 
 /// Audio that extends beyond the video by less than this is ignored. Encoders pad the last audio block by up to a tenth
 /// of a second, so nearly every file has some.

@@ -7,11 +7,12 @@
 
 use std::time::Duration;
 
-use super::{sniff::Demuxer, source_info::Source};
 use crate::{
     Pipeline,
     error::{PipelineError, SourceFault},
+    probe::source::Source,
 };
+use triton_media_plan::Demuxer;
 
 const OPERATION: &str = "check the end of the file";
 /// The maximum number of box headers read before the first fragment.

@@ -1,7 +1,7 @@
 //! The frame rate of sources with uneven frame times, such as recordings by browsers, telephones and screen recorders.
 //! Pure.
 
-use crate::plan::frame_rate::FrameRate;
+use triton_media_plan::FrameRate;
 
 /// Number of frames at the beginning of a source that are used to measure its rate.
 pub(crate) const FRAMES_MEASURED: usize = 900;

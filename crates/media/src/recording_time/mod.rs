@@ -11,13 +11,13 @@ use std::collections::HashMap;
 use jiff::{SignedDuration, Timestamp, civil::DateTime, tz::TimeZone};
 use tokio_util::sync::CancellationToken;
 use triton_api::local_time::{clock_time_in, whole_day_in};
+use triton_media_plan::Demuxer;
 
 use crate::{
     Pipeline, PipelineError, Source,
     probe::{
         ffprobe::{Probe, parse},
         ffprobe_output::Report,
-        sniff::Demuxer,
     },
 };
 use written_time::{NOON, time_in_text};

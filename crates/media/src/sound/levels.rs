@@ -1,6 +1,6 @@
 //! Judges sound by its power in each tenth of a second. Pure.
 
-use super::mending::{Mending, Sides};
+use triton_media_plan::{Mending, Sides};
 
 /// The filters that produce the samples: stereo with the weighting of ITU-R BS.1770. Voices have little power above 8 kHz.
 pub(super) const FILTERS: &str = "aresample=16000,aformat=sample_fmts=flt:channel_layouts=stereo|mono,\

@@ -4,20 +4,19 @@
 //! listens to the middle of a long recording, and to further places only if something is wrong there.
 
 mod levels;
-pub(crate) mod mending;
 
 use futures_util::future::try_join_all;
 use tokio_util::sync::CancellationToken;
 use triton_api::rest::file_notice::{FileNotice, kind};
+use triton_media_plan::{AUDIO_TRACKS_MAX, AudioTrack, SourceInfo};
 
 use crate::{
-    AudioTrack, Pipeline, PipelineError, Source, SourceInfo,
+    Pipeline, PipelineError, Source,
     encode::uniform_audio::decoded_track,
     ffmpeg::{
         command::Arguments,
         runner::{RunError, run},
     },
-    plan::AUDIO_TRACKS_MAX,
 };
 use levels::{BLOCK_BYTES, BLOCKS_PER_SECOND, Block, FILTERS, Levels};
 

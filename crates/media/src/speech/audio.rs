@@ -5,9 +5,10 @@ use std::{ops::Range, path::Path};
 use bytes::Bytes;
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
+use triton_media_plan::Track;
 
 use crate::{
-    Pipeline, PipelineError, Track,
+    Pipeline, PipelineError,
     ffmpeg::runner::{self, private_directory},
 };
 
@@ -93,11 +94,11 @@ async fn loudness(file: &Path) -> std::io::Result<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::package::presentation::tests::track;
+    use crate::sample_track::track;
 
     #[test]
     fn part_includes_the_segment_with_the_block_before_it() {
-        let track = track("audio-0", "mp4a", 48_000, &[(192_000, 1); 5]);
+        let track = track(48_000, &[192_000; 5]);
         assert_eq!(segments_of(&track, &(0..4000)), (vec![1], 0));
         assert_eq!(segments_of(&track, &(8000..12_001)), (vec![2, 3, 4], 4000));
         assert_eq!(segments_of(&track, &(9000..90_000)), (vec![3, 4, 5], 8000));

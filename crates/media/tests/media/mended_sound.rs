@@ -88,7 +88,7 @@ async fn quiet_middle_of_an_ordinary_recording_changes_nothing() {
 async fn unusable_track_makes_way_for_the_next() {
     let bench = TestBench::start().await;
     let plan = plan(&bench, 1, &["0.2*VOICE", "0.2*VOICE|0"]).await;
-    let plan = plan.avoiding(&PipelineError::UnusableAudio { position: 0, detail: String::new() }).unwrap();
+    let plan = PipelineError::UnusableAudio { position: 0, detail: String::new() }.avoiding_plan(plan).unwrap();
     assert_eq!(kinds(&plan), [kind::AUDIO_TRACK_LEFT_OUT]);
     assert_eq!((plan.audio.len(), plan.audio[0].name.as_str(), plan.audio[0].track.index), (1, "audio-0", 2));
 }

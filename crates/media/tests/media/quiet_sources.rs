@@ -138,7 +138,7 @@ async fn film_that_the_look_misses_plays_on_the_slowest_line_of_the_full_ladder(
     let plan = plan(&bench, "a.mkv").await;
     assert_eq!(names(&plan), QUIET);
     let encoded = bench.encode_chunk(&plan, 1, &bench.server.source("a.mkv")).await;
-    let peaks: Vec<u64> = encoded.renditions.iter().map(|output| Track::of(output).peak_bandwidth_bps()).collect();
+    let peaks: Vec<u64> = encoded.renditions.iter().map(|output| output.track().peak_bandwidth_bps()).collect();
     // A segment of four seconds may also use the encoder's buffer of two seconds.
     let line_bps = u64::from(Plan::new(plan.info).rungs.last().unwrap().maxrate_bps) * 3 / 2;
     assert!(peaks[0] > 2 * line_bps && peaks[1] <= line_bps, "{peaks:?} for a line of {line_bps}");

@@ -52,7 +52,7 @@ async fn stream_that_states_its_parameters_only_once_is_read_in_order() {
     let error =
         bench.pipeline.encode_chunk(&plan, 2, &source, bench.directory.path(), |_| (), &cancel).await.unwrap_err();
     assert!(matches!(error, PipelineError::SeekFailed(_)), "{error}");
-    assert_exact(&bench, "a.mp4", plan.avoiding(&error).unwrap(), (0..12).chain(0..200)).await;
+    assert_exact(&bench, "a.mp4", error.avoiding_plan(plan).unwrap(), (0..12).chain(0..200)).await;
 }
 
 #[tokio::test]

@@ -145,7 +145,7 @@ pub(crate) fn publish_output(root: &Path, output: &RenditionOutput, tracks: &mut
         let copied = std::fs::copy(&segment.path, folder.join(segment_file(segment.number))).unwrap();
         assert_eq!(copied, segment.bytes_len);
     }
-    let part = Track::of(output);
+    let part = output.track();
     match tracks.iter_mut().find(|track| track.name == part.name) {
         Some(track) => track.segments.extend(part.segments),
         None => tracks.push(part),

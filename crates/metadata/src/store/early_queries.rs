@@ -5,7 +5,7 @@ use std::ops::Range;
 use jiff::Timestamp;
 use sqlx::Row;
 use triton_api::{Generation, VideoId};
-use triton_media::{EarlyPiece, EarlyTrack};
+use triton_media_plan::{EarlyPiece, EarlyTrack};
 use triton_records::{JobKind, JobRecord, JobRules, RecordKey};
 
 use super::{During, Store, StoreError};

@@ -6,7 +6,7 @@
 use jiff::Timestamp;
 use sqlx::Row;
 use triton_api::{Generation, UserId, VideoId};
-use triton_media::Plan;
+use triton_media_plan::Plan;
 use triton_records::{
     Deflated, JobRules, PositionRecord, RENDITIONS_MAX, RecordKey, RenditionsRecord, TrackRecord, TrackSummary,
 };

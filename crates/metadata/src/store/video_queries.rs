@@ -15,7 +15,7 @@ use triton_api::{
         video::{VideoSort, VideoState, Visibility},
     },
 };
-use triton_media::SourceInfo;
+use triton_media_plan::SourceInfo;
 use triton_records::{CaptionRecord, Media, RecordKey, VideoRecord, folded_tag};
 
 use super::{

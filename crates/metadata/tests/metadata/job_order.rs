@@ -6,7 +6,7 @@ use triton_api::{
     Generation, UserId, VideoId,
     rest::{job::JobState, video::VideoState},
 };
-use triton_media::Plan;
+use triton_media_plan::Plan;
 use triton_metadata::{
     journal::{Change, Expect, Journal, SqliteJournal},
     store::{Durability, RunnableWork, Store},

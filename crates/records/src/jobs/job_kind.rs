@@ -7,7 +7,7 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use triton_media::{EarlyPiece, EarlyTrack};
+use triton_media_plan::{EarlyPiece, EarlyTrack};
 
 /// The task of a job.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{Generation, UnknownFields, VideoId, clock, keeps_unknown_fields, rest::job::JobState};
-use triton_media::{EarlyPiece, EarlyTrack, Grid, Plan};
+use triton_media_plan::{EarlyPiece, EarlyTrack, Grid, Plan};
 
 use crate::{Encoding, JobKind, JobResult, RecordKey, Stills};
 

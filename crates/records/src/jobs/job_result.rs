@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use triton_api::rest::file_notice::FileNotice;
-use triton_media::Track;
+use triton_media_plan::Track;
 
 use crate::CaptionRecord;
 

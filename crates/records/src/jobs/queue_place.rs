@@ -6,7 +6,7 @@
 
 use std::ops::Range;
 
-use triton_media::{Grid, Plan};
+use triton_media_plan::{Grid, Plan};
 
 use crate::{JobKind, JobRecord};
 

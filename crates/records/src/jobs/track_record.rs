@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use triton_api::{UnknownFields, keeps_unknown_fields};
-use triton_media::{AudioRendition, FrameRate, RenditionName, Track, VideoRendition};
+use triton_media_plan::{AudioRendition, FrameRate, RenditionName, Track, VideoRendition};
 
 /// The maximum number of renditions of one generation.
 pub const RENDITIONS_MAX: u32 = 100;

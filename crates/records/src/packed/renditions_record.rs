@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use triton_api::{BlobHash, UnknownFields};
-use triton_media::{AudioRendition, Bandwidth, RenditionName, SegmentInfo, Track, VideoRendition};
+use triton_media_plan::{AudioRendition, Bandwidth, RenditionName, SegmentInfo, Track, VideoRendition};
 
 use crate::{TrackKind, TrackRecord};
 

@@ -9,10 +9,7 @@ use triton_api::{
         transcription::TranscriptionState,
     },
 };
-use triton_media::{
-    INIT_FILE,
-    download::{HEAD_FILE, PARTS_FILE},
-};
+use triton_media_plan::{DOWNLOAD_HEAD_FILE, DOWNLOAD_PARTS_FILE, INIT_FILE};
 
 use crate::{BlobSet, CaptionRecord, Original, PART_BYTES, Published, TrackSummary, VideoRecord};
 
@@ -118,7 +115,7 @@ fn stills_and_captions(video: &VideoRecord, published: &Published) -> Vec<Backup
     let stills = [
         published.poster.then_some(&["poster.jpg"][..]),
         published.storyboard.then_some(&["storyboard.jpg", "storyboard.vtt"][..]),
-        published.is_cut().then_some(&[HEAD_FILE, PARTS_FILE][..]),
+        published.is_cut().then_some(&[DOWNLOAD_HEAD_FILE, DOWNLOAD_PARTS_FILE][..]),
     ];
     let stills = stills.into_iter().flatten().flatten();
     let stills = stills.map(|&name| (name.to_owned(), VideoRecord::still_file(id, generation, name)));

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use triton_api::{BlobKey, Generation, VideoId, rest::video::VideoState};
-use triton_media::EarlyTrack;
+use triton_media_plan::EarlyTrack;
 
 use crate::{
     BroadcastRecord, CaptionRecord, CutsRecord, DeckRecord, Media, Original, Published, SlidesRecord, VideoRecord,

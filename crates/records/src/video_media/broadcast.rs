@@ -12,7 +12,7 @@ use triton_api::{
     BlobKey, Generation, Refusal, StreamId, UnknownFields, VideoId,
     rest::{editing::TimeRange, video::VideoState},
 };
-use triton_media::{INIT_FILE, live::LiveFormat};
+use triton_media_plan::{INIT_FILE, LiveFormat};
 
 use super::{
     event::{LATE, require},

@@ -9,7 +9,7 @@ use std::ops::Range;
 use serde::{Deserialize, Serialize};
 use triton_api::{Generation, ProblemType, Refusal, VideoId, rest::editing::TimeRange, timeline::Timeline};
 use triton_captions::{cut_captions, retime_captions, uncut_captions};
-use triton_media::live::{LiveFormat, Place};
+use triton_media_plan::{LiveFormat, Place};
 
 use super::{
     cut_chapters::{chapter_lines, uncut_description, without_gaps},

@@ -3,9 +3,8 @@
 use bytes::Bytes;
 use triton_api::{BlobKey, Generation, rest::storage::BLOB_BYTES_MAX};
 use triton_media::{
-    Encoded, INIT_FILE, PipelineError, Plan, Presentation, RenditionName, Source, UncutSegments,
-    download::{HEAD_FILE, PARTS_FILE},
-    poster_size, segment_file,
+    DOWNLOAD_HEAD_FILE, DOWNLOAD_PARTS_FILE, Encoded, INIT_FILE, PipelineError, Plan, Presentation, RenditionName,
+    Source, UncutSegments, poster_size, segment_file,
 };
 use triton_records::{Published, VideoRecord};
 
@@ -94,8 +93,8 @@ async fn index_download(app: &App, leased: &Leased, presentation: &Presentation)
         other => std::io::Error::other(other).into(),
     })?;
     let len_bytes = head.len() as u64 + parts.iter().map(|part| part.len_bytes).sum::<u64>();
-    put(app, leased, HEAD_FILE, head).await?;
-    put(app, leased, PARTS_FILE, serde_json::to_vec(&parts).map_err(std::io::Error::from)?.into()).await?;
+    put(app, leased, DOWNLOAD_HEAD_FILE, head).await?;
+    put(app, leased, DOWNLOAD_PARTS_FILE, serde_json::to_vec(&parts).map_err(std::io::Error::from)?.into()).await?;
     Ok(len_bytes)
 }
 

@@ -122,7 +122,7 @@ pub(super) async fn store_output(app: &App, leased: &Leased, output: &RenditionO
     let writes = output.segments.iter().map(|segment| store_segment(app, leased, output, segment).boxed());
     let stored = stream::iter(writes.collect::<Vec<_>>()).buffered(SEGMENTS_IN_FLIGHT);
     let lengths: Vec<u64> = stored.try_collect().await?;
-    let mut track = Track::of(output);
+    let mut track = output.track();
     for (segment, bytes_len) in track.segments.iter_mut().zip(lengths) {
         segment.bytes_len = bytes_len;
     }

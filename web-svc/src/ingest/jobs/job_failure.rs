@@ -53,7 +53,7 @@ pub(super) async fn failed(app: &App, leased: &Leased, error: &WorkError) -> Res
     if let WorkError::Pipeline(error) = error
         && (failures > 1 || matches!(error, PipelineError::SeekFailed(_)))
         && let Some(plan) = app.store.plan(leased.job.video_id, leased.job.generation).await?
-        && let Some(plan) = plan.avoiding(error)
+        && let Some(plan) = error.avoiding_plan(plan)
     {
         return Box::pin(begin_again(app, leased, &plan, error)).await;
     }

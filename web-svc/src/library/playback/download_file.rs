@@ -8,10 +8,7 @@ use futures_util::{
     stream::{self, BoxStream},
 };
 use triton_api::{BlobKey, Generation, VideoId, rest::storage::BLOB_BYTES_MAX};
-use triton_media::{
-    download::{HEAD_FILE, PARTS_FILE, Part},
-    segment_file,
-};
+use triton_media::{DOWNLOAD_HEAD_FILE, DOWNLOAD_PARTS_FILE, download::Part, segment_file};
 use triton_records::{Download, VideoRecord};
 use triton_ring::{Ring, RingError};
 
@@ -117,10 +114,10 @@ fn read_blobs(
 
 /// The ranges of blobs that a cut video consists of.
 async fn cut_blobs(ring: &Ring, id: VideoId, generation: Generation, len_bytes: u64) -> Result<Blobs, RingError> {
-    let list = ring.read_all(&VideoRecord::still_file(id, generation, PARTS_FILE), BLOB_BYTES_MAX).await?;
+    let list = ring.read_all(&VideoRecord::still_file(id, generation, DOWNLOAD_PARTS_FILE), BLOB_BYTES_MAX).await?;
     let parts: Vec<Part> = serde_json::from_slice(&list).map_err(|_| unusable_parts(id, generation))?;
     let head_bytes = len_bytes.saturating_sub(parts.iter().map(|part| part.len_bytes).sum());
-    let mut blobs = vec![(VideoRecord::still_file(id, generation, HEAD_FILE), 0..head_bytes)];
+    let mut blobs = vec![(VideoRecord::still_file(id, generation, DOWNLOAD_HEAD_FILE), 0..head_bytes)];
     blobs.extend(media_blobs(id, generation, &parts)?);
     Ok(blobs)
 }
@@ -134,7 +131,7 @@ fn media_blobs(id: VideoId, generation: Generation, parts: &[Part]) -> Result<Bl
 }
 
 fn unusable_parts(id: VideoId, generation: Generation) -> RingError {
-    RingError::NotFound { key: VideoRecord::still_file(id, generation, PARTS_FILE) }
+    RingError::NotFound { key: VideoRecord::still_file(id, generation, DOWNLOAD_PARTS_FILE) }
 }
 
 /// Narrows consecutive ranges of blobs to a range of the file.

@@ -5,11 +5,12 @@ mod silence;
 mod tracks;
 
 use bytes::Bytes;
+use triton_media_plan::Demuxer;
 
 use self::flv_feed::FlvFeed;
 pub use self::tracks::{Picture, Sound, Tracks};
 use super::flv;
-use crate::{Demuxer, SourceFault, sniff};
+use crate::{SourceFault, sniff};
 
 /// The id of a Matroska cluster.
 const CLUSTER: [u8; 4] = [0x1f, 0x43, 0xb6, 0x75];

@@ -6,7 +6,7 @@ use triton_api::{
     BlobHash, BlobKey, VideoId, clock,
     rest::{storage::InventoryEntry, video::VideoState},
 };
-use triton_media::{FrameRate, ladder, live::LiveFormat};
+use triton_media_plan::{FrameRate, LiveFormat, ladder};
 
 use super::world::{WHOLE, World, ranges, word};
 use crate::{
