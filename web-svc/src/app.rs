@@ -2,12 +2,12 @@
 
 use std::{ops::Deref, path::PathBuf, sync::Arc};
 
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 use tokio::sync::Semaphore;
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_accounts::Accounts;
 use triton_api::rest::feature::Feature;
-use triton_http::{ApiError, PublicUrl};
+use triton_http::{ApiError, Clock, PublicUrl};
 use triton_media::{Pipeline, slides::Tesseract};
 use triton_metadata::{
     journal::{Fenced, Journal, Term},
@@ -155,6 +155,15 @@ impl App {
     pub fn in_term(&self, term: Term, ended: CancellationToken) -> Self {
         let journal = Arc::new(Fenced::new(Arc::clone(&self.journal), term));
         Self(Arc::new(AppParts { journal, shutdown: ended.clone(), requests_ended: ended, ..AppParts::clone(self) }))
+    }
+
+    /// The clock of this service.
+    pub(crate) fn clock(&self) -> &Clock {
+        self.store.clock()
+    }
+
+    pub(crate) fn now(&self) -> Timestamp {
+        self.store.now()
     }
 
     /// The pipeline for probes and plans. All processes have to understand their results.

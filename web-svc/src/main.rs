@@ -60,7 +60,7 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     warn_about_test_variables();
     #[cfg(feature = "system-tests")]
     let _test_clock = std::env::var_os(triton_http::test_clock::SOCKET_VARIABLE)
-        .map(|socket| triton_http::test_clock::listen(socket.as_ref()))
+        .map(|socket| triton_http::test_clock::listen(socket.as_ref(), config.clock.clone()))
         .transpose()
         .context("cannot open the clock for tests")?;
     if let Some(report) = service::run_command(config).await? {

@@ -4,7 +4,7 @@ use std::{path::Path, time::Instant};
 
 use anyhow::ensure;
 use serde_json::json;
-use triton_api::{Generation, UserId, VideoId, clock};
+use triton_api::{Generation, UserId, VideoId};
 use triton_media::Plan;
 use triton_metadata::{
     journal::{Change, Expect, Journal as _, SqliteJournal},
@@ -42,7 +42,7 @@ async fn choice_ms(store: &Store) -> anyhow::Result<f64> {
     let began = Instant::now();
     for _ in 0..CHOICES {
         for priorities in [i64::MIN..i64::MAX, Line::Regular.priorities(), Line::Bulk.priorities()] {
-            let jobs = store.runnable_jobs(clock::now(), priorities, &[], CANDIDATES).await?;
+            let jobs = store.runnable_jobs(jiff::Timestamp::now(), priorities, &[], CANDIDATES).await?;
             ensure!(jobs.len() == CANDIDATES as usize, "the queue has too few jobs");
         }
     }
@@ -62,9 +62,9 @@ async fn queue(scratch: &Path, jobs_count: usize) -> anyhow::Result<Store> {
     let owners: [UserId; OWNERS] = std::array::from_fn(|_| UserId::generate());
     let mut added = 0;
     for (position, owner) in owners.into_iter().enumerate().cycle() {
-        let mut video = VideoRecord::uploading(VideoId::generate(), Some(owner), "lecture.mp4");
-        video.apply(Event::Planned(Generation::new(1)))?;
-        let mut jobs = JobRecord::of_plan(video.id, video.generation, &plan);
+        let mut video = VideoRecord::uploading(VideoId::generate(), Some(owner), "lecture.mp4", jiff::Timestamp::now());
+        video.apply(Event::Planned(Generation::new(1)), jiff::Timestamp::now())?;
+        let mut jobs = JobRecord::of_plan(video.id, video.generation, &plan, jiff::Timestamp::now());
         store.queue_place(&video, Line::of(&plan, position % 2 == 0)).await?.assign(&plan, &mut jobs);
         let change = Change::new().put_imported(RecordKey::video(video.id), Expect::Absent, &video)?;
         journal.commit(jobs.iter().try_fold(change, |change, job| change.put(job.key(), Expect::Absent, job))?).await?;

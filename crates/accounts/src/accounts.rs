@@ -12,9 +12,10 @@ use axum::{
     response::Response,
 };
 use http::{HeaderMap, Method, header::LOCATION, request::Parts};
+use jiff::Timestamp;
 use tokio::sync::OnceCell;
 use triton_api::{
-    ProblemType, UserId, VideoId, clock,
+    ProblemType, UserId, VideoId,
     rest::account::User,
     secret::{ClusterSecret, SignatureError},
 };
@@ -112,6 +113,10 @@ impl Accounts {
 
     pub(crate) fn store(&self) -> &Store {
         &self.0.store
+    }
+
+    pub(crate) fn now(&self) -> Timestamp {
+        self.0.store.now()
     }
 
     pub(crate) fn journal(&self) -> &dyn Journal {
@@ -269,7 +274,7 @@ impl Accounts {
         if is_protected || admin.is_none() {
             return Ok(None);
         }
-        let record = ProtectedRecord { v: 1, since: clock::now() };
+        let record = ProtectedRecord { v: 1, since: self.now() };
         Change::new().put(RecordKey::protected(), Expect::Anything, &record).map(Some)
     }
 

@@ -8,7 +8,7 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use tracing::field::display;
 use triton_api::{
-    CollectionId, StreamId, UserId, VideoId, clock,
+    CollectionId, StreamId, UserId, VideoId,
     rest::{
         activity::{Activity, ActivityKind},
         site,
@@ -93,11 +93,11 @@ impl NotedChange {
         Self::of_people("groups-changed", Some(person), Some(detail))
     }
 
-    fn into_activity(self, who: &Identity) -> Activity {
+    fn into_activity(self, who: &Identity, now: Timestamp) -> Activity {
         Activity {
             // Later ids are smaller, so the newest change has the first key.
             id: format!("{:032x}", !Uuid::now_v7().as_u128()),
-            at: clock::now(),
+            at: now,
             kind: self.kind,
             event: self.event.map(str::to_owned),
             who: who.log_name().to_owned(),
@@ -156,12 +156,13 @@ impl Accounts {
         let (person, video) = (id_after("/api/v1/users/", subject), id_after("/api/v1/videos/", subject));
         let change =
             NotedChange { kind, event, video, collection: None, stream: None, person, detail: detail.cloned() };
-        self.save_or_warn(&[change.into_activity(who)], is_of_site).await;
+        self.save_or_warn(&[change.into_activity(who, self.now())], is_of_site).await;
     }
 
     /// Writes changes to the audit log, and saves them for administrators.
     pub async fn note(&self, who: &Identity, changes: Vec<NotedChange>) {
-        let activities: Vec<Activity> = changes.into_iter().map(|change| change.into_activity(who)).collect();
+        let activities: Vec<Activity> =
+            changes.into_iter().map(|change| change.into_activity(who, self.now())).collect();
         for Activity { who, event, video_id, collection_id, stream_id, person_id, detail, .. } in &activities {
             let (video, collection) = (video_id.map(display), collection_id.map(display));
             let (stream, person) = (stream_id.map(display), person_id.map(display));

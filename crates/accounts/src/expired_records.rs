@@ -6,7 +6,7 @@ use std::{sync::Arc, time::Duration};
 use jiff::Timestamp;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use triton_api::{RecordKind, clock};
+use triton_api::RecordKind;
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Change, Expect, Journal},
@@ -53,7 +53,7 @@ impl BackgroundWork for ExpiredRecords {
     }
 
     async fn work(&mut self, stop: &CancellationToken) {
-        if let Err(error) = self.delete(clock::now(), stop).await {
+        if let Err(error) = self.delete(self.store.now(), stop).await {
             tracing::warn!(?error, "cannot delete expired sessions; the next round tries again");
         }
     }

@@ -6,7 +6,7 @@
 use std::{str::FromStr, sync::Arc};
 
 use triton_api::{
-    CollectionId, ProblemType, StreamId, UserId, VideoId, clock,
+    CollectionId, ProblemType, StreamId, UserId, VideoId,
     rest::account::{Role, Scope},
 };
 use triton_http::ApiError;
@@ -70,14 +70,14 @@ impl Accounts {
     pub(crate) async fn invitation_works(&self, invitation: &InvitationRecord) -> Result<bool, StoreError> {
         let InvitationRecord { created_by, appointment, role, groups, expires_at, .. } = invitation;
         let covers = |group: &String| *role == Role::Viewer && groups.len() == 1 && groups.contains(group);
-        Ok(*expires_at > clock::now() && self.may_admit(*created_by, appointment.as_deref(), covers).await?)
+        Ok(*expires_at > self.now() && self.may_admit(*created_by, appointment.as_deref(), covers).await?)
     }
 
     /// Returns true if a person has a password link that has not ended.
     pub(crate) async fn password_link_works(&self, user: &UserRecord) -> Result<bool, StoreError> {
         let Some(link) = &user.password_link else { return Ok(false) };
         let covers = |group: &String| user.allows_link_of_leader() && user.groups.contains(group);
-        let is_live = !user.disabled && link.expires_at > clock::now();
+        let is_live = !user.disabled && link.expires_at > self.now();
         Ok(is_live && self.may_admit(link.created_by, link.appointment.as_deref(), covers).await?)
     }
 
@@ -122,7 +122,7 @@ impl Accounts {
         home: Option<&CollectionRecord>,
     ) -> Result<(), StoreError> {
         let mut links = std::mem::take(&mut video.links);
-        self.end_some(&mut links, None, |maker| may(maker, Action::Manage, video, home)).await?;
+        self.end_some(&mut links, None, |maker| may(maker, Action::Manage, video, home, self.now())).await?;
         video.links = links;
         self.drop_lapsed_loans(video, home).await
     }
@@ -191,8 +191,10 @@ impl Accounts {
             let Some(before) = self.store().video(id).await? else { return Ok(((), None)) };
             let mut video = before.value.clone();
             let home = self.store().home_of(&video).await?;
-            self.end_some(&mut video.links, leaving, |maker| may(maker, Action::Manage, &before.value, home.as_ref()))
-                .await?;
+            self.end_some(&mut video.links, leaving, |maker| {
+                may(maker, Action::Manage, &before.value, home.as_ref(), self.now())
+            })
+            .await?;
             let change = Change::new().put_video(self.store(), &before, &mut video).await?;
             Ok(((), (video != before.value).then_some(change)))
         })
@@ -211,7 +213,7 @@ impl Accounts {
         leaving: Option<UserId>,
     ) -> Result<(bool, Option<Change>), ApiError> {
         let Some(before) = self.store().collection(id).await? else { return Ok((false, None)) };
-        let has_right = |maker: &Identity| may_collection(maker, Action::Manage, &before.value);
+        let has_right = |maker: &Identity| may_collection(maker, Action::Manage, &before.value, self.now());
         let mut collection = before.value.clone();
         self.end_some(&mut collection.links, leaving, has_right).await?;
         let mut change = Change::new();
@@ -232,7 +234,7 @@ impl Accounts {
                 return Ok(((), None));
             };
             let mut stream = before.clone();
-            self.end_some(&mut stream.links, leaving, |maker| may_manage_stream(maker, &before)).await?;
+            self.end_some(&mut stream.links, leaving, |maker| may_manage_stream(maker, &before, self.now())).await?;
             let change = Change::new().put(RecordKey::stream(id), Expect::At(revision), &stream)?;
             Ok(((), (stream != before).then_some(change)))
         })
@@ -248,7 +250,7 @@ impl Accounts {
     ) -> Result<(), StoreError> {
         for link in links {
             if self.has_lost_maker(link, leaving, &has_right).await? {
-                link.ended_at = Some(clock::now());
+                link.ended_at = Some(self.now());
             }
         }
         Ok(())
@@ -261,7 +263,7 @@ impl Accounts {
         has_right: impl Fn(&Identity) -> bool,
     ) -> Result<bool, StoreError> {
         let is_leaving = leaving.is_some() && link.created_by == leaving;
-        Ok(link.is_live(clock::now()) && (is_leaving || self.is_unentitled(link, has_right).await?))
+        Ok(link.is_live(self.now()) && (is_leaving || self.is_unentitled(link, has_right).await?))
     }
 }
 

@@ -70,7 +70,7 @@ impl Accounts {
     pub async fn could_lend(&self, identity: &Identity, loans: &AlikeLoans) -> Result<bool, StoreError> {
         let borrower = self.store().collection(loans.collection).await?;
         let Some((video, borrower)) = self.sample_of(loans).await?.zip(borrower) else { return Ok(false) };
-        Ok(may_lend(identity, &video, self.store().home_of(&video).await?.as_ref(), &borrower.value))
+        Ok(may_lend(identity, &video, self.store().home_of(&video).await?.as_ref(), &borrower.value, self.now()))
     }
 
     /// One of the videos.
@@ -113,8 +113,9 @@ impl Accounts {
     ) -> Result<bool, StoreError> {
         match self.store().collection(collection).await {
             Ok(Some(borrower)) => {
-                let lacks_right =
-                    self.lacks_right(lender, |lender| may_lend(lender, video, home, &borrower.value)).await?;
+                let lacks_right = self
+                    .lacks_right(lender, |lender| may_lend(lender, video, home, &borrower.value, self.now()))
+                    .await?;
                 // The mark is read last, because it is written before the first right changes.
                 let Some(lender) = lender.filter(|_| lacks_right) else { return Ok(false) };
                 Ok(!self.store().is_leaving(lender).await?)
@@ -157,7 +158,7 @@ impl Accounts {
                 changed.push(*id);
             }
         }
-        let change = (!changed.is_empty()).then_some(change.with_notices(notices)?);
+        let change = (!changed.is_empty()).then_some(change.with_notices(notices, self.now())?);
         Ok(((count, changed), change))
     }
 }

@@ -17,7 +17,7 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use triton_api::{
-    UserId, clock,
+    UserId,
     rest::{
         account::{Role, Scope},
         video::Visibility,
@@ -33,27 +33,37 @@ use self::callers::permits;
 use crate::Identity;
 
 /// Returns true if `identity` may see the video, and it is not deleted.
-pub fn is_visible<'a>(identity: &Identity, video: &VideoRecord, within: impl Into<Within<'a>>) -> bool {
-    video.deleted_at.is_none() && may(identity, Action::Watch, video, within)
+pub fn is_visible<'a>(identity: &Identity, video: &VideoRecord, within: impl Into<Within<'a>>, now: Timestamp) -> bool {
+    video.deleted_at.is_none() && may(identity, Action::Watch, video, within, now)
 }
 
 /// Returns true if `identity` may do this with the video. Without its collections, only the video's own audience counts.
 /// Ignores `deleted_at`; use [`is_visible`] to hide deleted videos.
-pub fn may<'a>(identity: &Identity, action: Action, video: &VideoRecord, within: impl Into<Within<'a>>) -> bool {
-    permits(identity, action, audience::of_video(video, within.into()), clock::now())
+pub fn may<'a>(
+    identity: &Identity,
+    action: Action,
+    video: &VideoRecord,
+    within: impl Into<Within<'a>>,
+    now: Timestamp,
+) -> bool {
+    permits(identity, action, audience::of_video(video, within.into()), now)
 }
 
 /// The time at which the end of the video or of a collection takes the right to watch from `identity`.
-pub fn watching_ends_at(identity: &Identity, video: &VideoRecord, within: Within<'_>) -> Option<Timestamp> {
+pub fn watching_ends_at(
+    identity: &Identity,
+    video: &VideoRecord,
+    within: Within<'_>,
+    now: Timestamp,
+) -> Option<Timestamp> {
     let admissions = || audience::of_video(video, within);
     let ends: BTreeSet<Timestamp> = admissions().filter_map(|one| one.times().until).collect();
-    let now = clock::now();
     ends.into_iter().find(|end| *end > now && !permits(identity, Action::Watch, admissions(), *end))
 }
 
 /// Returns true if the loan to this collection lets `identity` watch the video, whatever other rights they have.
-pub fn may_borrowed(identity: &Identity, video: &VideoRecord, borrower: &CollectionRecord) -> bool {
-    admits_borrowed(identity, video, borrower, |_| true)
+pub fn may_borrowed(identity: &Identity, video: &VideoRecord, borrower: &CollectionRecord, now: Timestamp) -> bool {
+    admits_borrowed(identity, video, borrower, |_| true, now)
 }
 
 /// Returns true if `identity` has handed in the video, and so reads its feedback. This outlasts their right to watch it.
@@ -71,18 +81,19 @@ pub fn may_discuss(
     video: &VideoRecord,
     home: Option<&CollectionRecord>,
     collection: Option<&CollectionRecord>,
+    now: Timestamp,
 ) -> bool {
     let is_outsider = matches!(identity, Identity::Person(person) if person.learning.is_outsider);
     let counts = |one: &Admission<'_>| !(is_outsider && one.who.is_open());
     let Some(collection) = collection else {
         let own = audience::of_video(video, Within::default()).filter(|one| one.via == Via::Own);
-        return permits(identity, Action::Watch, own.filter(counts), clock::now());
+        return permits(identity, Action::Watch, own.filter(counts), now);
     };
     if video.loan_to(collection.id).is_some() {
-        return admits_borrowed(identity, video, collection, counts);
+        return admits_borrowed(identity, video, collection, counts, now);
     }
-    permits(identity, Action::Watch, audience::of_collection(collection).filter(counts), clock::now())
-        && (!video.is_withheld() || may(identity, Action::Manage, video, home))
+    permits(identity, Action::Watch, audience::of_collection(collection).filter(counts), now)
+        && (!video.is_withheld(now) || may(identity, Action::Manage, video, home, now))
 }
 
 fn admits_borrowed(
@@ -90,13 +101,14 @@ fn admits_borrowed(
     video: &VideoRecord,
     borrower: &CollectionRecord,
     counts: impl Fn(&Admission<'_>) -> bool,
+    now: Timestamp,
 ) -> bool {
     // Administrators need no admission, but they borrow only what others could.
-    if video.loan_to(borrower.id).is_none() || video.is_withheld() {
+    if video.loan_to(borrower.id).is_none() || video.is_withheld(now) {
         return false;
     }
     let lent = audience::of_video(video, Within::loan_to(borrower)).filter(|one| one.via == Via::Loan(borrower.id));
-    permits(identity, Action::Watch, lent.filter(counts), clock::now())
+    permits(identity, Action::Watch, lent.filter(counts), now)
 }
 
 /// Returns true if `identity` may lend the video to this collection. A loan ends when its lender no longer may.
@@ -105,36 +117,42 @@ pub fn may_lend(
     video: &VideoRecord,
     home: Option<&CollectionRecord>,
     borrower: &CollectionRecord,
+    now: Timestamp,
 ) -> bool {
-    may(identity, Action::Manage, video, home) && may_collection(identity, Action::Manage, borrower)
+    may(identity, Action::Manage, video, home, now) && may_collection(identity, Action::Manage, borrower, now)
 }
 
 /// Returns true if `identity` may download the original.
-pub fn may_download<'a>(identity: &Identity, video: &VideoRecord, within: impl Into<Within<'a>>) -> bool {
+pub fn may_download<'a>(
+    identity: &Identity,
+    video: &VideoRecord,
+    within: impl Into<Within<'a>>,
+    now: Timestamp,
+) -> bool {
     let action = if video.downloads_off { Action::Manage } else { Action::Watch };
-    permits(identity, action, audience::for_use(Use::Download, video, within.into()), clock::now())
+    permits(identity, action, audience::for_use(Use::Download, video, within.into()), now)
 }
 
 /// Returns true if a list or a notice may lead `identity` to the video, provided that they know these collections.
-pub fn may_find<'a>(identity: &Identity, video: &VideoRecord, within: impl Into<Within<'a>>) -> bool {
-    permits(identity, Action::Watch, audience::for_use(Use::Find, video, within.into()), clock::now())
+pub fn may_find<'a>(identity: &Identity, video: &VideoRecord, within: impl Into<Within<'a>>, now: Timestamp) -> bool {
+    permits(identity, Action::Watch, audience::for_use(Use::Find, video, within.into()), now)
 }
 
 /// Returns true if `identity` may do this with the collection itself.
-pub fn may_collection(identity: &Identity, action: Action, collection: &CollectionRecord) -> bool {
-    permits(identity, action, audience::of_collection(collection), clock::now())
+pub fn may_collection(identity: &Identity, action: Action, collection: &CollectionRecord, now: Timestamp) -> bool {
+    permits(identity, action, audience::of_collection(collection), now)
 }
 
 /// Returns true if `identity` may watch the collection even after its end, and its loans before their start.
-pub fn is_in_charge_of(identity: &Identity, collection: &CollectionRecord) -> bool {
+pub fn is_in_charge_of(identity: &Identity, collection: &CollectionRecord, now: Timestamp) -> bool {
     let in_charge = audience::of_collection(collection).filter(|one| one.who.is_in_charge());
-    permits(identity, Action::Watch, in_charge, clock::now())
+    permits(identity, Action::Watch, in_charge, now)
 }
 
 /// Returns true if `identity` may change the stream, its key and its links. The editors of its collection may not, because
 /// its broadcasts are uploads of its owner.
-pub fn may_manage_stream(identity: &Identity, stream: &StreamRecord) -> bool {
-    may(identity, Action::Own, &stream.as_video(), None)
+pub fn may_manage_stream(identity: &Identity, stream: &StreamRecord, now: Timestamp) -> bool {
+    may(identity, Action::Own, &stream.as_video(now), None, now)
 }
 
 /// Returns true if `identity` may upload into the collection. An API token needs only the scope `upload` for that.
@@ -150,14 +168,14 @@ pub fn may_upload_into(identity: &Identity, collection: &CollectionRecord) -> bo
 }
 
 /// Returns true if `identity` finds the collection in lists, or manages it. Others learn of it only from its address.
-pub fn finds(identity: &Identity, collection: &CollectionRecord) -> bool {
+pub fn finds(identity: &Identity, collection: &CollectionRecord, now: Timestamp) -> bool {
     let action = if collection.visibility == Visibility::Unlisted { Action::Manage } else { Action::Watch };
-    may_collection(identity, action, collection)
+    may_collection(identity, action, collection, now)
 }
 
 /// Returns true if an answer may tell `identity` the id of the collection. That of an unlisted one opens all its videos.
-pub fn may_know_id(identity: &Identity, collection: &CollectionRecord) -> bool {
-    collection.visibility != Visibility::Unlisted || finds(identity, collection)
+pub fn may_know_id(identity: &Identity, collection: &CollectionRecord, now: Timestamp) -> bool {
+    collection.visibility != Visibility::Unlisted || finds(identity, collection, now)
 }
 
 /// The filter for the lists of `identity`. With `all`, they also contain the unlisted and private videos that
@@ -259,7 +277,8 @@ mod tests {
                 }))
                 .unwrap();
                 let actions = [(Action::Watch, "w"), (Action::Manage, "m")];
-                let found = actions.into_iter().filter(|(action, _)| may(&caller, *action, &video, None));
+                let found =
+                    actions.into_iter().filter(|(action, _)| may(&caller, *action, &video, None, Timestamp::now()));
                 let found: String = found.map(|(_, letter)| letter).collect();
                 assert_eq!(found, expected.trim_matches('-'), "{caller:?} {visibility:?}");
             }
@@ -275,7 +294,7 @@ mod tests {
         }))
         .unwrap();
         let id = UserId::generate();
-        assert!(!may(&person(Role::Creator, id, &[], &Scope::ALL), Action::Watch, &video, None));
-        assert!(may(&person(Role::Admin, id, &[], &Scope::ALL), Action::Manage, &video, None));
+        assert!(!may(&person(Role::Creator, id, &[], &Scope::ALL), Action::Watch, &video, None, Timestamp::now()));
+        assert!(may(&person(Role::Admin, id, &[], &Scope::ALL), Action::Manage, &video, None, Timestamp::now()));
     }
 }

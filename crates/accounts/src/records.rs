@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    PlatformId, UnknownFields, UserId, clock,
+    PlatformId, UnknownFields, UserId,
     rest::{
         account::{Role, User},
         mail::MailNotices,
@@ -117,7 +117,7 @@ const TOKENS_AFTER_SIGN_IN: SignedDuration = SignedDuration::from_hours(30 * 24)
 
 impl UserRecord {
     /// A person without a password. The caller has checked the names.
-    pub(crate) fn new(name: String, display_name: String, role: Role, groups: Vec<String>) -> Self {
+    pub(crate) fn new(name: String, display_name: String, role: Role, groups: Vec<String>, now: Timestamp) -> Self {
         Self {
             v: 1,
             id: UserId::generate(),
@@ -146,7 +146,7 @@ impl UserRecord {
             unsubscribed: false,
             unsubscription_hashes: Vec::new(),
             language: None,
-            created_at: clock::now(),
+            created_at: now,
             rest: UnknownFields::new(),
         }
     }
@@ -177,8 +177,8 @@ impl UserRecord {
     }
 
     /// Returns true if the identity provider has not vouched for the person for a while. They may have left the organisation.
-    pub fn may_have_left(&self) -> bool {
-        self.provider_sign_in_at.is_some() && !self.may_use_tokens(clock::now())
+    pub fn may_have_left(&self, now: Timestamp) -> bool {
+        self.provider_sign_in_at.is_some() && !self.may_use_tokens(now)
     }
 
     pub(crate) fn choose_mail_notices(&mut self, choice: MailNotices) {
@@ -302,8 +302,8 @@ pub struct PasswordLinkRecord {
 impl PasswordLinkRecord {
     const VALID_FOR: SignedDuration = SignedDuration::from_hours(14 * 24);
 
-    pub(crate) fn new(created_by: Option<UserId>) -> Self {
-        let expires_at = clock::now() + Self::VALID_FOR;
+    pub(crate) fn new(created_by: Option<UserId>, now: Timestamp) -> Self {
+        let expires_at = now + Self::VALID_FOR;
         Self { salt: crate::secrets::generate(), created_by, appointment: None, expires_at, rest: UnknownFields::new() }
     }
 }

@@ -8,7 +8,6 @@
 
 pub mod byte_size;
 pub mod checksum;
-pub mod clock;
 pub mod json_object;
 pub mod local_time;
 pub mod metadata;

@@ -71,6 +71,10 @@ fn unchanged<T>(stored: Option<&Stored<T>>) -> Expect {
 }
 
 impl Records {
+    pub(super) fn now(&self) -> Timestamp {
+        self.store.now()
+    }
+
     pub(super) fn new(journal: Arc<dyn Journal>, store: Store) -> Self {
         Self { journal, store, has_nodes: true }
     }

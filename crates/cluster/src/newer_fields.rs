@@ -119,7 +119,7 @@ fn unknown_fields_stay_with_unchanged_parts_and_go_with_replaced_ones() {
     let mut published = video.published.clone().unwrap();
     published.renditions.pop();
     (published.generation, published.rest) = (video.generation, UnknownFields::new());
-    video.apply(triton_records::Event::Encoded(published, Vec::new(), Vec::new())).unwrap();
+    video.apply(triton_records::Event::Encoded(published, Vec::new(), Vec::new()), jiff::Timestamp::now()).unwrap();
     let written = serde_json::to_value(&video).unwrap();
     assert!(written["original"].get("future").is_some());
     assert_eq!(written["published"].get("future"), None, "the next generation inherits nothing");

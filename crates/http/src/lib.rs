@@ -2,6 +2,7 @@
 
 pub mod any_handler;
 pub mod background;
+mod clock;
 pub mod document;
 pub mod migration_step;
 pub mod monitoring;
@@ -16,6 +17,7 @@ pub mod signature;
 pub mod site;
 pub mod test_clock;
 
+pub use clock::Clock;
 pub use migration_step::MigrationStep;
 pub use problem_response::{ApiError, error_chain};
 pub use public_url::PublicUrl;

@@ -4,7 +4,7 @@
 //!
 //! | Line | Effect |
 //! |---|---|
-//! | `pass SECONDS` | moves [`clock`] forward |
+//! | `pass SECONDS` | moves the [`Clock`] forward |
 //! | `round NAME` | runs a round of the work with this [name](crate::background::BackgroundWork::NAME), to its end |
 
 use std::{fs, io, os::unix::fs::FileTypeExt as _, path::Path, time::Duration};
@@ -15,9 +15,8 @@ use tokio::{
     task::JoinSet,
 };
 use tokio_util::task::AbortOnDropHandle;
-use triton_api::clock;
 
-use crate::background;
+use crate::{Clock, background};
 
 /// The environment variable with the path of the socket. Only a program with the feature `system-tests` reads it.
 pub const SOCKET_VARIABLE: &str = "TRITON_TEST_CLOCK";
@@ -25,7 +24,7 @@ pub const SOCKET_VARIABLE: &str = "TRITON_TEST_CLOCK";
 const LINE_BYTES_MAX: u64 = 256;
 
 /// Answers on this socket until the result is dropped.
-pub fn listen(socket: &Path) -> io::Result<AbortOnDropHandle<()>> {
+pub fn listen(socket: &Path, clock: Clock) -> io::Result<AbortOnDropHandle<()>> {
     // A killed process leaves its socket behind.
     if fs::symlink_metadata(socket).is_ok_and(|file| file.file_type().is_socket()) {
         fs::remove_file(socket)?;
@@ -35,23 +34,23 @@ pub fn listen(socket: &Path) -> io::Result<AbortOnDropHandle<()>> {
         let mut connections = JoinSet::new();
         while let Ok((connection, _)) = listener.accept().await {
             while connections.try_join_next().is_some() {}
-            connections.spawn(answer(connection));
+            connections.spawn(answer(connection, clock.clone()));
         }
     })))
 }
 
-async fn answer(mut connection: UnixStream) -> io::Result<()> {
+async fn answer(mut connection: UnixStream, clock: Clock) -> io::Result<()> {
     let mut line = String::new();
     BufReader::new((&mut connection).take(LINE_BYTES_MAX)).read_line(&mut line).await?;
-    let outcome = obey(line.trim_end()).await.err().unwrap_or("done");
+    let outcome = obey(line.trim_end(), &clock).await.err().unwrap_or("done");
     connection.write_all(outcome.as_bytes()).await
 }
 
-async fn obey(line: &str) -> Result<(), &'static str> {
+async fn obey(line: &str, clock: &Clock) -> Result<(), &'static str> {
     match line.split_once(' ') {
         Some(("pass", seconds)) => {
             let seconds: u32 = seconds.parse().map_err(|_| "this is no number of seconds")?;
-            clock::advance(Duration::from_secs(seconds.into()));
+            clock.advance(Duration::from_secs(seconds.into()));
             Ok(())
         }
         Some(("round", name)) if background::run_round(name).await => Ok(()),

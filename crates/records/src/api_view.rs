@@ -1,14 +1,12 @@
 //! Converts records to API types.
 
-use triton_api::{
-    clock,
-    rest::{
-        editing::{FormerFile, VideoFiles},
-        job::{Job, JobState},
-        live::{Live, LiveCaptions},
-        statistics,
-        video::{Playback, Video, VideoState, route},
-    },
+use jiff::Timestamp;
+use triton_api::rest::{
+    editing::{FormerFile, VideoFiles},
+    job::{Job, JobState},
+    live::{Live, LiveCaptions},
+    statistics,
+    video::{Playback, Video, VideoState, route},
 };
 use triton_media_plan::{EarlyPiece, EarlyTrack, LiveFormat};
 
@@ -148,7 +146,7 @@ pub fn progress(jobs: &[JobRecord]) -> f32 {
 }
 
 /// Describes what the processing of a video is waiting for; `None` if it is not waiting.
-pub fn waiting_for(record: &VideoRecord, jobs: &[JobRecord]) -> Option<String> {
+pub fn waiting_for(record: &VideoRecord, jobs: &[JobRecord], now: Timestamp) -> Option<String> {
     match record.state {
         VideoState::Uploading => Some("the rest of the upload".to_owned()),
         _ if record.is_on_air() => Some("the end of the broadcast".to_owned()),
@@ -158,14 +156,14 @@ pub fn waiting_for(record: &VideoRecord, jobs: &[JobRecord]) -> Option<String> {
             let required = || jobs.iter().filter(|job| job.kind.rules().is_needed);
             let waiting = || required().filter(|job| job.state == JobState::Waiting);
             let runs = required().any(|job| job.state == JobState::Running);
-            (!runs).then(|| waiting().find_map(|job| waits_for(job, jobs))).flatten()
+            (!runs).then(|| waiting().find_map(|job| waits_for(job, jobs, now))).flatten()
         }
         VideoState::Ready | VideoState::Failed | VideoState::Unknown => None,
     }
 }
 
 /// Converts a job to its API type; `siblings` are the jobs of the same generation.
-pub fn job(record: &JobRecord, siblings: &[JobRecord]) -> Job {
+pub fn job(record: &JobRecord, siblings: &[JobRecord], now: Timestamp) -> Job {
     Job {
         id: record.id(),
         video_id: record.video_id,
@@ -177,7 +175,7 @@ pub fn job(record: &JobRecord, siblings: &[JobRecord]) -> Job {
         attempts_max: JobRecord::FAILED_ATTEMPTS_MAX,
         progress: if record.state == JobState::Done { 1.0 } else { record.progress },
         worker: record.lease.as_ref().map(|lease| lease.worker.clone()),
-        waits_for: waits_for(record, siblings),
+        waits_for: waits_for(record, siblings, now),
         last_error: record.last_error.clone(),
         created_at: record.created_at,
     }
@@ -204,7 +202,7 @@ fn subject(record: &JobRecord, siblings: &[JobRecord]) -> String {
     }
 }
 
-pub(crate) fn waits_for(record: &JobRecord, siblings: &[JobRecord]) -> Option<String> {
+pub(crate) fn waits_for(record: &JobRecord, siblings: &[JobRecord], now: Timestamp) -> Option<String> {
     if record.state != JobState::Waiting {
         return None;
     }
@@ -214,7 +212,7 @@ pub(crate) fn waits_for(record: &JobRecord, siblings: &[JobRecord]) -> Option<St
     if open > 0 {
         return Some(format!("{open} other jobs of this video"));
     }
-    if record.not_before > clock::now() {
+    if record.not_before > now {
         return Some(format!("another attempt at {}", record.not_before.strftime("%H:%M:%S UTC")));
     }
     let slot = match rules.ability {
@@ -255,11 +253,11 @@ mod tests {
             ]
         };
         let slot = Some("a free transcode slot".to_owned());
-        assert_eq!(waiting_for(&video, &jobs("running", "waiting", "waiting")), slot);
-        assert_eq!(waiting_for(&video, &jobs("waiting", "done", "waiting")), slot);
-        assert_eq!(waiting_for(&video, &jobs("waiting", "running", "waiting")), None);
+        assert_eq!(waiting_for(&video, &jobs("running", "waiting", "waiting"), Timestamp::now()), slot);
+        assert_eq!(waiting_for(&video, &jobs("waiting", "done", "waiting"), Timestamp::now()), slot);
+        assert_eq!(waiting_for(&video, &jobs("waiting", "running", "waiting"), Timestamp::now()), None);
         assert!(progress(&jobs("waiting", "done", "waiting")) > 0.98);
-        let waits_at = |jobs: &[JobRecord], index: usize| waits_for(&jobs[index], jobs);
+        let waits_at = |jobs: &[JobRecord], index: usize| waits_for(&jobs[index], jobs, Timestamp::now());
         let before = |count: usize| Some(format!("{count} other jobs of this video"));
         assert_eq!(waits_at(&jobs("waiting", "running", "waiting"), 2), before(1));
         assert_eq!(waits_at(&jobs("waiting", "done", "waiting"), 2), slot);

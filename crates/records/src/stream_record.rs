@@ -3,7 +3,7 @@
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    CollectionId, StreamId, UnknownFields, UserId, VideoId, clock,
+    CollectionId, StreamId, UnknownFields, UserId, VideoId,
     rest::{stream::SenderRefusal, video::Visibility},
 };
 
@@ -64,7 +64,7 @@ pub struct StreamRecord {
 
 impl StreamRecord {
     /// A private stream without a title and without a key.
-    pub fn new(id: StreamId, owner: Option<UserId>) -> Self {
+    pub fn new(id: StreamId, owner: Option<UserId>, now: Timestamp) -> Self {
         Self {
             v: 1,
             id,
@@ -74,7 +74,7 @@ impl StreamRecord {
             collection: None,
             live_captions: false,
             key_hash: String::new(),
-            created_at: clock::now(),
+            created_at: now,
             video: None,
             has_changed: false,
             sender_stopped_at: None,
@@ -133,8 +133,8 @@ impl StreamRecord {
     }
 
     /// The video that a broadcast would get now. The rules for videos decide with it who may see the stream.
-    pub fn as_video(&self) -> VideoRecord {
-        let mut video = VideoRecord::uploading(VideoId::from_bytes(*self.id.as_bytes()), None, "");
+    pub fn as_video(&self, now: Timestamp) -> VideoRecord {
+        let mut video = VideoRecord::uploading(VideoId::from_bytes(*self.id.as_bytes()), None, "", now);
         self.describe(&mut video);
         video
     }
@@ -154,7 +154,7 @@ mod tests {
 
     /// Returns the number of attempts that are refused, after these pauses in seconds.
     fn refused(pauses: impl IntoIterator<Item = f64>) -> usize {
-        let mut stream = StreamRecord::new(StreamId::generate(), None);
+        let mut stream = StreamRecord::new(StreamId::generate(), None, Timestamp::now());
         let mut now = Timestamp::UNIX_EPOCH;
         stream.close(now);
         let is_refused = |pause: &f64| {

@@ -6,7 +6,7 @@ use clap::Args;
 use lettre::{message::Mailbox, transport::smtp::client::TlsParameters};
 use percent_encoding::percent_decode_str;
 use thiserror::Error;
-use triton_http::{PublicUrl, private};
+use triton_http::{Clock, PublicUrl, private};
 use url::Url;
 
 use crate::messages::mail::{
@@ -74,7 +74,7 @@ pub enum MailArgsError {
 }
 
 impl MailArgs {
-    pub(super) fn load(&self, public_url: Option<&PublicUrl>) -> Result<Option<Smtp>, MailArgsError> {
+    pub(super) fn load(&self, public_url: Option<&PublicUrl>, clock: &Clock) -> Result<Option<Smtp>, MailArgsError> {
         if self.smtp_url.is_empty() {
             return Ok(None);
         }
@@ -94,7 +94,15 @@ impl MailArgs {
             tracing::warn!("only test mails are sent, because the links in all others need --public-url");
         }
         let own_name = public_url.map_or(from.email.domain(), PublicUrl::host).to_owned();
-        Ok(Some(Smtp { host, port: url.port().unwrap_or(port), encryption, from, own_name, idle: Mutex::default() }))
+        Ok(Some(Smtp {
+            host,
+            port: url.port().unwrap_or(port),
+            encryption,
+            from,
+            own_name,
+            idle: Mutex::default(),
+            clock: clock.clone(),
+        }))
     }
 
     /// Without a user in the URL, the sender signs in.
@@ -160,7 +168,7 @@ mod tests {
 
     fn refusal(flags: &str) -> String {
         let flags = Flags::parse_from(format!("web-svc --mail-from a@b.example {flags}").split(' '));
-        flags.mail.load(None).err().unwrap().to_string()
+        flags.mail.load(None, &Clock::default()).err().unwrap().to_string()
     }
 
     #[test]

@@ -25,7 +25,7 @@ use triton_accounts::single_sign_on::ProviderArgs;
 use triton_api::secret::{ClusterSecret, NODE_SECRET_FILE};
 use triton_cluster::ClusterSettings;
 use triton_http::{
-    PublicUrl, monitoring::telemetry::LogArgs, public_url::PublicUrlError, request::client_address::ProxyArgs,
+    Clock, PublicUrl, monitoring::telemetry::LogArgs, public_url::PublicUrlError, request::client_address::ProxyArgs,
     server::shutdown::StopArgs, signature::SecretArgs,
 };
 use triton_media::sandbox::SandboxMode;
@@ -77,6 +77,9 @@ pub struct Config {
     /// The program that confines ffmpeg. A test that runs the service in its own process names `web-svc` here.
     #[arg(skip = triton_media::sandbox::Sandbox::own_launcher())]
     pub launcher: PathBuf,
+    /// The clock of the service, which a test can move.
+    #[arg(skip)]
+    pub clock: Clock,
     /// If true, a slow machine keeps all frames of a broadcast, so that a test can count them.
     #[arg(skip)]
     pub keeps_live_frames: bool,
@@ -301,7 +304,7 @@ impl Config {
 
     /// The mail server, if this process uses one.
     pub(crate) fn smtp(&self) -> Result<Option<Smtp>, MailArgsError> {
-        if self.role.is_some() { Ok(None) } else { self.mail.load(self.public_url.as_ref()) }
+        if self.role.is_some() { Ok(None) } else { self.mail.load(self.public_url.as_ref(), &self.clock) }
     }
 
     /// The addresses on which this process receives live streams.
@@ -320,7 +323,7 @@ impl Config {
     }
 
     pub(crate) fn webhook_sender(&self) -> Sender {
-        Sender::new(AddressRule::union(&self.webhook_allow))
+        Sender::new(AddressRule::union(&self.webhook_allow), self.clock.clone())
     }
 
     /// The sites that may show embedded videos, as a source list of a content security policy; `None` for all sites.

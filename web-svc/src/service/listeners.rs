@@ -65,7 +65,7 @@ impl Listeners {
         let mut encrypted = None;
         if let Some(tls) = tls {
             let (socket, address) = bind("--tls-listen", tls.listen, secret).await?;
-            let certificate = Renewer::first_certificate(tls).await?;
+            let certificate = Renewer::first_certificate(tls, config.clock.now()).await?;
             let port = serve(socket, starting.clone().with_tls(certificate.clone()));
             // Other certificates are in the metadata. A handshake has to wait for them, or the client would refuse it.
             let is_in_files = matches!(tls.source, CertificateSource::Files { .. });

@@ -29,7 +29,6 @@ use tokio_util::{
 };
 use triton_accounts::{Accounts, AccountsConfig};
 use triton_api::{
-    clock,
     rest::{cluster, feature::Feature},
     secret::ClusterSecret,
 };
@@ -311,7 +310,7 @@ async fn choose_service(
     }
     let proxies = config.proxies.trusted();
     let https = app.https.clone().map(|https| HttpsSite { https, listen: address, plain_port, proxies });
-    let watch_load = app.admission.clone().watch(connections.clone(), app.membership.clone());
+    let watch_load = app.admission.clone().watch(connections.clone(), app.membership.clone(), app.clock().clone());
     app.tasks.spawn(app.shutdown.clone().run_until_cancelled_owned(watch_load));
     router::service(app.clone(), cluster, readiness, guard, https)
 }
@@ -360,7 +359,7 @@ pub(crate) fn description(config: &Config, process: Uuid) -> cluster::Worker {
         machine: Some(storage_svc::shown_machine(config.machine.as_deref())),
         slots,
         running: 0,
-        started_at: clock::now(),
+        started_at: config.clock.now(),
         knows_accounts: true,
         features: Feature::ALL.map(|feature| feature.name().to_owned()).into(),
         version: Some(env!("CARGO_PKG_VERSION").to_owned()),

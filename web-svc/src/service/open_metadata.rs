@@ -39,10 +39,10 @@ impl Metadata {
             config::Metadata::Sqlite(_) if is_worker => Err(StartError::WorkerWithoutEtcd),
             config::Metadata::Sqlite(path) => {
                 let reserve = DiskReserve::beside(&path);
-                let copies = CatalogCopies::beside(&path);
+                let copies = CatalogCopies::beside(&path, config.clock.clone());
                 let is_restored = is_unused_copy(&path);
                 copies.before_start().await?;
-                let store = Store::open(&path, Durability::Full).await?;
+                let store = Store::open(&path, Durability::Full).await?.with_clock(config.clock.clone());
                 let journal = Arc::new(SqliteJournal::new(store.clone()).with_reserve(reserve));
                 if is_restored {
                     deletion_day::hold_passed(&store, &*journal).await?;
@@ -51,7 +51,8 @@ impl Metadata {
                 Ok(Self { store, journal, membership: Membership::alone(own), copies: Some(copies), etcd: None })
             }
             config::Metadata::Etcd(address) => {
-                let store = Store::open(&config.etcd_copy_path(), Durability::EtcdCopy).await?;
+                let store =
+                    Store::open(&config.etcd_copy_path(), Durability::EtcdCopy).await?.with_clock(config.clock.clone());
                 let (settings, is_candidate) = (config.etcd.settings()?, config.role.is_none());
                 let etcd = Etcd::join_with(&address, settings, store.clone(), process, own, is_candidate).await?;
                 Ok(Self {

@@ -108,7 +108,7 @@ pub(super) async fn moved_to_bucket(store: &Store) -> StartError {
 }
 
 pub(crate) async fn open_bucket(config: &Config, address: &S3Address) -> Result<Bucket, StartError> {
-    Ok(Box::pin(Bucket::open(config.s3.settings(), address)).await?)
+    Ok(Box::pin(Bucket::open(config.s3.settings(), address)).await?.with_clock(config.clock.clone()))
 }
 
 /// Applies `--originals-storage-class`, if it is set.

@@ -4,7 +4,7 @@ use std::process::Command;
 
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_api::clock;
+use triton_http::Clock;
 
 use super::callers::{Caller, PASSWORD};
 
@@ -14,6 +14,7 @@ pub(crate) struct Authenticator {
     pub(crate) path: String,
     pub(crate) secret: String,
     pub(crate) recovery_codes: Vec<String>,
+    clock: Clock,
 }
 
 impl Authenticator {
@@ -24,7 +25,7 @@ impl Authenticator {
         let secret = begun["secret"].as_str().unwrap().to_owned();
         let uri = begun["uri"].as_str().unwrap();
         assert!(uri.starts_with("otpauth://totp/") && uri.contains(&format!("secret={secret}")), "{uri}");
-        Self { name: person.name, path, secret, recovery_codes: Vec::new() }
+        Self { name: person.name, path, secret, recovery_codes: Vec::new(), clock: Clock::default() }
     }
 
     /// Turns a second factor on. This uses up the present code.
@@ -34,9 +35,14 @@ impl Authenticator {
         Self { recovery_codes: serde_json::from_value(answer["recovery_codes"].clone()).unwrap(), ..app }
     }
 
+    /// The same app for a test that moves the clock of a service.
+    pub(crate) fn following(self, clock: &Clock) -> Self {
+        Self { clock: clock.clone(), ..self }
+    }
+
     /// The code that the app shows so many steps of 30 seconds from now. Services accept the next one, too.
     pub(crate) fn code(&self, steps: i64) -> String {
-        let time = format!("@{}", clock::now().as_second() + 30 * steps);
+        let time = format!("@{}", self.clock.now().as_second() + 30 * steps);
         let output = Command::new("oathtool").args(["--totp", "-b", "--now", &time, &self.secret]).output().unwrap();
         assert!(output.status.success(), "{output:?}");
         String::from_utf8(output.stdout).unwrap().trim().to_owned()

@@ -1,16 +1,18 @@
 //! The real web service, with its router, SQLite and storage node, in the process of the test.
 //!
-//! The clock, the log and the metrics belong to the whole process, so each test needs its own. Under `cargo test`,
+//! The log and the metrics belong to the whole process, so each test needs its own. Under `cargo test`,
 //! `scripts/isolated_tests.py` starts it.
 
 use std::{fs::File, ops::Deref, os::unix::fs::FileExt as _, sync::OnceLock, time::Duration};
 
 use clap::{CommandFactory as _, FromArgMatches as _};
+use jiff::Timestamp;
 use serde_json::Value;
 use tokio::runtime::{Builder, Runtime};
 use tokio_util::task::AbortOnDropHandle;
-use triton_api::{NodeUrl, clock};
+use triton_api::NodeUrl;
 use triton_http::{
+    Clock,
     monitoring::{metrics, telemetry},
     test_clock,
 };
@@ -30,7 +32,9 @@ static LOG: OnceLock<File> = OnceLock::new();
 pub(crate) struct TestApp {
     /// The service has threads of its own, so that a test may block its thread.
     service: Option<(Runtime, Running)>,
-    clock: Option<AbortOnDropHandle<()>>,
+    /// It keeps its time across restarts.
+    clock: Clock,
+    clock_listener: Option<AbortOnDropHandle<()>>,
     arguments: Vec<String>,
     site: Site,
 }
@@ -43,7 +47,7 @@ impl TestApp {
         let site = Site::reserve();
         let given = DEFAULTS.iter().chain(arguments).map(ToString::to_string);
         let arguments = given.chain(site.arguments()).chain([site.node_argument()]).collect();
-        let mut app = Self { service: None, clock: None, arguments, site };
+        let mut app = Self { service: None, clock: Clock::default(), clock_listener: None, arguments, site };
         app.restart().await;
         app
     }
@@ -69,9 +73,9 @@ impl TestApp {
             file
         });
         let runtime = runtime.unwrap();
-        self.clock = Some({
+        self.clock_listener = Some({
             let _inside = runtime.enter();
-            test_clock::listen(&self.site.clock_socket()).unwrap()
+            test_clock::listen(&self.site.clock_socket(), self.clock.clone()).unwrap()
         });
         let start = move || {
             let running = runtime.block_on(service::start(&config)).unwrap();
@@ -89,6 +93,18 @@ impl TestApp {
         &self.service.as_ref().unwrap().1
     }
 
+    pub(crate) fn clock(&self) -> &Clock {
+        &self.clock
+    }
+
+    pub(crate) fn now(&self) -> Timestamp {
+        self.clock.now()
+    }
+
+    pub(crate) fn pass_hours(&self, hours: u64) {
+        self.clock.advance(Duration::from_hours(hours));
+    }
+
     /// Commits a record that no request can create, such as one of another version.
     pub(crate) async fn put_record(&self, key: RecordKey, value: Value) {
         self.running()
@@ -104,6 +120,7 @@ impl TestApp {
         let mut config = Config::from_arg_matches(&command.try_get_matches_from(&self.arguments).unwrap()).unwrap();
         config.launcher = env!("CARGO_BIN_EXE_web-svc").into();
         config.page_files = super::embedded_page::EmbeddedPage::get;
+        config.clock = self.clock.clone();
         config.keeps_live_frames = true;
         config
     }
@@ -128,11 +145,6 @@ impl Drop for TestApp {
             log.lines().skip(log.lines().count().saturating_sub(40)).for_each(|line| eprintln!("{line}"));
         }
     }
-}
-
-/// Moves the clock of every test application in this process.
-pub(crate) fn pass_hours(hours: u64) {
-    clock::advance(Duration::from_hours(hours));
 }
 
 /// The log of every test application in this process.

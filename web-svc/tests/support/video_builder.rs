@@ -9,7 +9,7 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use futures_util::TryStreamExt as _;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use triton_api::{BlobHash, Epoch, VideoId, clock};
+use triton_api::{BlobHash, Epoch, VideoId};
 use triton_metadata::journal::{Change, Expect};
 use triton_records::RecordKey;
 use triton_testkit::clips;
@@ -31,7 +31,7 @@ pub(crate) struct VideoBuilder<'a> {
 impl TestApp {
     /// A public video of one second without an owner. Its original is the `clips::clip` of 160x90, as `clip.mp4`.
     pub(crate) fn video(&self) -> VideoBuilder<'_> {
-        VideoBuilder { app: self, owner: None, seconds: 1, fields: vec![("created_at", json!(clock::now()))] }
+        VideoBuilder { app: self, owner: None, seconds: 1, fields: vec![("created_at", json!(self.now()))] }
     }
 }
 

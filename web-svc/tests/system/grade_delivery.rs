@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_api::clock;
+use triton_http::Clock;
 use triton_testkit::{Dialect, LearningPlatform, Visit, WebService, Work, clips, eventually};
 
 use crate::{
@@ -23,6 +23,9 @@ const WATCHING_PAUSE: Duration = Duration::from_secs(60);
 async fn grades_grow_with_the_watched_share_and_outlast_failures_and_a_crash() {
     let mut web = WebService::start(&[]).await;
     let (admin, platform) = (People::of(&web).await.admin, LearningPlatform::start(Dialect::Moodle).await);
+    let platform_clock = Clock::default();
+    let clock = platform_clock.clone();
+    platform.follow(move || clock.now());
     connect(&admin, &platform, &web.origin).await;
     let (teacher, dir) =
         (Launched::by(&platform, &Visit::instructor("tom", "bio").picking()).await, tempfile::tempdir().unwrap());
@@ -35,8 +38,8 @@ async fn grades_grow_with_the_watched_share_and_outlast_failures_and_a_crash() {
     watch([0, 1000]).await;
     watch([0, 1000]).await;
     web.round(Work::Statistics).await;
-    // The platform reads the clock of this process, and refuses tokens from its future.
-    clock::advance(WATCHING_PAUSE);
+    // The platform refuses tokens from its future.
+    platform_clock.advance(WATCHING_PAUSE);
     web.pass(WATCHING_PAUSE).await;
     eventually(SETTLE_DEADLINE, async || !platform.scores().is_empty()).await;
 
@@ -49,7 +52,7 @@ async fn grades_grow_with_the_watched_share_and_outlast_failures_and_a_crash() {
     platform.fail_scores(0);
     web.restart().await;
     // The restart has set the service's clock back. The second minute skips the pause before the next attempt.
-    clock::advance(WATCHING_PAUSE);
+    platform_clock.advance(WATCHING_PAUSE);
     web.pass(2 * WATCHING_PAUSE).await;
     eventually(SETTLE_DEADLINE, async || platform.scores().len() >= 2).await;
 

@@ -4,7 +4,7 @@ use std::{collections::BTreeSet, fs, path::Path, time::Duration};
 
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_api::{clock, rest::webhook::EVENT_TYPES};
+use triton_api::rest::webhook::EVENT_TYPES;
 use triton_metadata::store::catalog_copies::CatalogCopies;
 use triton_records::OutboxRecord;
 use triton_testkit::{Program, WebService, clips, eventually, rtmp_argument};
@@ -167,7 +167,7 @@ async fn pauses_grow_and_a_message_is_dropped_after_a_day() {
     let admin = Caller::anonymous(&web.origin);
     let (webhook, secret) = receiver.subscribe(&admin, DELETED).await;
     delete(&admin, &web.video().create().await).await;
-    let (began, mut pauses) = (clock::now(), Vec::new());
+    let (began, mut pauses) = (web.now(), Vec::new());
     let prefix = format!("outbox/{}/", webhook.rsplit('/').next().unwrap());
     let waiting =
         async || web.running().store().list::<OutboxRecord>(&prefix, 1).await.unwrap().pop().map(|one| one.1.value);
@@ -176,11 +176,11 @@ async fn pauses_grow_and_a_message_is_dropped_after_a_day() {
         eventually(SETTLE_DEADLINE, || async { waiting().await.is_none_or(|message| message.attempts >= attempts) })
             .await;
         let Some(message) = waiting().await else { break };
-        pauses.push(clock::now().duration_until(message.not_before));
+        pauses.push(web.now().duration_until(message.not_before));
         web.pass(pauses.last().unwrap().unsigned_abs() + Duration::from_secs(1)).await;
     }
     assert!(pauses[..7].is_sorted_by(|earlier, later| *earlier * 2 < *later), "{pauses:?}");
-    assert!((22..24).contains(&began.duration_until(clock::now()).as_hours()), "{pauses:?}");
+    assert!((22..24).contains(&began.duration_until(web.now()).as_hours()), "{pauses:?}");
     let requests = receiver.requests();
     assert!(requests.iter().all(|request| request.id() == requests[0].id()));
     assert_signed(&secret, &requests);
@@ -195,7 +195,7 @@ async fn restores_send_nothing_old_and_pause_the_webhooks() {
     delete(&admin, &deleted).await;
     receiver.wait_for(1).await;
     backups.run(&web, "create", 0);
-    let copies = CatalogCopies::beside(&web.data_dir().join("catalog.db"));
+    let copies = CatalogCopies::beside(&web.data_dir().join("catalog.db"), web.clock().clone());
     copies.copy_now().await.unwrap();
     let dir = tempfile::tempdir().unwrap();
     let copy = dir.path().join("catalog.db");

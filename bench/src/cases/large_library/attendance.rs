@@ -59,7 +59,7 @@ impl Course {
         let mut web = WebService::start(NO_ENCODING).await;
         let (teacher, cookie, _) = sign_up(&web.origin).await?;
         let (id, since) = (CollectionId::generate(), Timestamp::now());
-        let mut course = CollectionRecord::new(id, Some(teacher));
+        let mut course = CollectionRecord::new(id, Some(teacher), Timestamp::now());
         (course.title, course.attendance_since) = ("Safety".to_owned(), Some(since));
         course.access.groups = vec![AUDIENCE.to_owned()];
         let mut records = vec![(RecordKey::collection(id).into(), json!(course))];

@@ -90,8 +90,10 @@ pub(crate) fn space(bench: &Bench) -> anyhow::Result<Outcome> {
 fn invented(discussion: DiscussionId, count: u32, author: impl Fn() -> UserId) -> Vec<(RecordKey, Value)> {
     let mut thread = None;
     let comment = |number: u32| {
-        let (id, mut record) =
-            (CommentId::generate(), CommentRecord::new(discussion, author(), "Why is it?".repeat(10)));
+        let (id, mut record) = (
+            CommentId::generate(),
+            CommentRecord::new(discussion, author(), "Why is it?".repeat(10), jiff::Timestamp::now()),
+        );
         if number % 4 == 3 {
             (record.reply_to, record.by_manager) = (thread, true);
         } else {

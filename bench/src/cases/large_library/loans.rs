@@ -145,7 +145,7 @@ impl Installation {
         let newcomer = add_person(&web.origin, &admin, "newcomer", "viewer", Vec::new()).await?.1;
 
         let ids: Vec<CollectionId> = (0..COLLECTIONS).map(|_| CollectionId::generate()).collect();
-        let mut internal = CollectionRecord::new(CollectionId::generate(), None);
+        let mut internal = CollectionRecord::new(CollectionId::generate(), None, Timestamp::now());
         (internal.title, internal.visibility) = ("For everybody".to_owned(), Visibility::Internal);
         let videos = (0..LIBRARY_VIDEOS).map(|number| {
             let (key, mut record) = video(number, &ids, teacher);

@@ -138,7 +138,7 @@ async fn fill(web: &mut WebService, person: UserId) -> anyhow::Result<Vec<Collec
 
 fn collections(ids: &[CollectionId], person: UserId) -> impl Iterator<Item = (RecordKey, Value)> {
     ids.iter().zip(0..).map(move |(id, number)| {
-        let mut collection = CollectionRecord::new(*id, (number % 100 == 0).then_some(person));
+        let mut collection = CollectionRecord::new(*id, (number % 100 == 0).then_some(person), Timestamp::now());
         (collection.title, collection.access.groups) =
             (speech::lines(VIDEOS + number, 1).concat(), vec![group(number)]);
         (RecordKey::collection(*id).into(), json!(collection))

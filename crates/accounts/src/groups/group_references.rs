@@ -90,7 +90,7 @@ async fn drop_former_name(
         let mut user = before.value.clone();
         replace(&mut user.groups, old, Some(new));
         before.value.groups.retain(|group| group != old);
-        change = Some(users::with_changed(change.unwrap_or_default(), &before, &mut user)?);
+        change = Some(users::with_changed(change.unwrap_or_default(), &before, &mut user, accounts.now())?);
     }
     Ok(((), change))
 }

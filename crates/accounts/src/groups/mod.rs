@@ -9,7 +9,7 @@ pub(crate) mod group_references;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use triton_api::{ProblemType, clock, rest::account::Group};
+use triton_api::{ProblemType, rest::account::Group};
 use triton_http::ApiError;
 use triton_metadata::journal::{Change, Expect, decide};
 use triton_records::RecordKey;
@@ -71,7 +71,7 @@ pub(crate) async fn groups_with(
     counts: fn(&InvitationRecord) -> bool,
 ) -> Result<BTreeMap<String, Group>, ApiError> {
     let (invitations, now) =
-        (accounts.store().list::<InvitationRecord>("invitation/", INVITATIONS_MAX).await?, clock::now());
+        (accounts.store().list::<InvitationRecord>("invitation/", INVITATIONS_MAX).await?, accounts.now());
     let open = invitations.into_iter().map(|(_, stored)| stored.value).filter(|record| record.expires_at > now);
     let names = records(accounts).await?.into_iter().map(|record| record.name);
     let names = names.chain(open.filter(counts).flat_map(|invitation| invitation.groups));

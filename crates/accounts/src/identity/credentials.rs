@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use serde::Deserialize;
 use tokio::time::timeout;
 use triton_api::{
-    ProblemType, UserId, clock,
+    ProblemType, UserId,
     rest::{
         account::{Scope, TOKEN_PREFIX, route::SESSION},
         lti::LAUNCH_TOKEN_PREFIX,
@@ -96,7 +96,7 @@ impl Accounts {
             timeout(SESSION_WAIT_MAX, arrived).await.ok();
             session = self.store().get::<SessionRecord>(&key).await?;
         }
-        Ok(session.filter(|session| session.value.expires_at > clock::now()).map(|session| (key, session)))
+        Ok(session.filter(|session| session.value.expires_at > self.now()).map(|session| (key, session)))
     }
 
     /// The caller with the current role and groups, for responses that stay open. `None` if the session or the API
@@ -120,7 +120,7 @@ impl Accounts {
             }
             Identity::Person(person) => {
                 let credential = self.store().get::<Expiry>(&person.credential).await?;
-                let is_valid = credential.is_some_and(|credential| credential.value.is_in_future());
+                let is_valid = credential.is_some_and(|credential| credential.value.is_in_future(self.now()));
                 let Some(user) = self.active_user(person.id).await?.filter(|_| is_valid) else { return Ok(None) };
                 Ok(Some(signed_in(self.person(user, person.scopes.clone(), person.credential.clone()).await?)))
             }
@@ -147,7 +147,7 @@ impl Accounts {
         let wrong = || refused("The API token is wrong, or it has expired or was revoked.");
         let (user_id, rest) = split_id::<UserId>(token).ok_or_else(wrong)?;
         let (id, secret) = split_id(rest).ok_or_else(wrong)?;
-        let (key, now) = (RecordKey::token(user_id, id), clock::now());
+        let (key, now) = (RecordKey::token(user_id, id), self.now());
         let token = self.store().get::<TokenRecord>(&key).await?.ok_or_else(wrong)?.value;
         let is_valid =
             secrets::matches(secret, &token.secret_hash) && token.expires_at.is_none_or(|expires_at| expires_at > now);
@@ -211,8 +211,8 @@ struct Expiry {
 }
 
 impl Expiry {
-    fn is_in_future(&self) -> bool {
-        self.expires_at.is_none_or(|expires_at| expires_at > clock::now())
+    fn is_in_future(&self, now: Timestamp) -> bool {
+        self.expires_at.is_none_or(|expires_at| expires_at > now)
     }
 }
 

@@ -3,7 +3,8 @@
 use std::cmp::Reverse;
 
 use http::{HeaderMap, HeaderValue, header};
-use triton_api::{ProblemType, UnknownFields, UserId, clock};
+use jiff::Timestamp;
+use triton_api::{ProblemType, UnknownFields, UserId};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, decide},
@@ -69,7 +70,7 @@ impl Accounts {
         kind: SessionKind,
         request: &HeaderMap,
     ) -> Result<(HeaderValue, Change), ApiError> {
-        let (id, now, user) = (checked.id, clock::now(), &mut current.value);
+        let (id, now, user) = (checked.id, self.now(), &mut current.value);
         // A new password or second factor since the check has ended all sessions.
         let is_same =
             user.password_hash == checked.password_hash && user.has_second_factor() == checked.has_second_factor();
@@ -85,7 +86,7 @@ impl Accounts {
             Change::new().require(RecordKey::user(id), Expect::At(current.revision))
         };
         let secret = secrets::generate_with_time();
-        let session = SessionRecord::new(id, kind, request);
+        let session = SessionRecord::new(id, kind, request, self.now());
         let change = self.with_session(change, &secrets::hash(&secret), &session).await?;
         Ok((self.session_cookie(&format!("{id}{secret}"), kind.valid_for().as_secs(), request)?, change))
     }
@@ -97,7 +98,7 @@ impl Accounts {
         hash: &str,
         session: &SessionRecord,
     ) -> Result<Change, ApiError> {
-        let (id, now) = (session.user_id, clock::now());
+        let (id, now) = (session.user_id, self.now());
         let mut change = change.put(RecordKey::session(id, hash), Expect::Absent, session)?;
         let mut sessions =
             self.store().list::<SessionRecord>(&RecordKey::sessions_prefix(id), SESSIONS_READ_MAX).await?;
@@ -122,8 +123,7 @@ impl Accounts {
 }
 
 impl SessionRecord {
-    pub(crate) fn new(user_id: UserId, kind: SessionKind, request: &HeaderMap) -> Self {
-        let now = clock::now();
+    pub(crate) fn new(user_id: UserId, kind: SessionKind, request: &HeaderMap, now: Timestamp) -> Self {
         Self {
             v: 1,
             user_id,

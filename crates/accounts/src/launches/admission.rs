@@ -3,7 +3,7 @@
 //! A whole class can launch at once. Only the first launch writes a record that all of them share.
 
 use http::HeaderMap;
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 use serde::de::IgnoredAny;
 use serde_json::json;
 use triton_api::{
@@ -39,7 +39,8 @@ impl Accounts {
             let change = Change::new().put(RecordKey::used_nonce(&state.nonce), Expect::Absent, &used)?;
             let (user, change) = self.with_member(change, message, collection).await?;
             let launch = Some(message.launch(collection));
-            let session = SessionRecord { launch, ..SessionRecord::new(user.id, SessionKind::Launch, request) };
+            let session =
+                SessionRecord { launch, ..SessionRecord::new(user.id, SessionKind::Launch, request, self.now()) };
             let secret = secrets::generate_with_time();
             let change = self.with_session(change, &sessions::hash(&secret), &session).await?;
             Ok::<_, Refusal>(((format!("{LAUNCH_TOKEN_PREFIX}{}{secret}", user.id), user), Some(change)))
@@ -74,9 +75,10 @@ impl Accounts {
         };
         let title = title_of(message);
         let before = stored.as_ref().map(|stored| &stored.value);
-        let mut collection = found.as_ref().map_or_else(|| new_collection(title.clone()), |found| found.value.clone());
+        let mut collection =
+            found.as_ref().map_or_else(|| new_collection(title.clone(), self.now()), |found| found.value.clone());
         collection.course.get_or_insert_with(|| message.course.clone());
-        let mut course = before.cloned().unwrap_or_else(|| CourseRecord::new(collection.id));
+        let mut course = before.cloned().unwrap_or_else(|| CourseRecord::new(collection.id, self.now()));
         course.collection = collection.id;
         course.members_url = message.members_url.clone().or(course.members_url);
         if let Some(title) = title {
@@ -117,8 +119,8 @@ impl Accounts {
         };
         let Some(before) = found else {
             users::check_room(self).await?;
-            let mut user = new_user(message, &identity);
-            enrol(&mut user, message, collection);
+            let mut user = new_user(message, &identity, self.now());
+            enrol(&mut user, message, collection, self.now());
             let pointer = NameRecord { v: 1, user_id: user.id };
             let change = change.put(identity.key(), Expect::unchanged(known.as_ref()), &pointer)?;
             let change = users::with_new_person(change, &user)?;
@@ -128,7 +130,7 @@ impl Accounts {
             return Err(Refusal::new("disabled", "The account for videos is disabled. Ask an administrator."));
         }
         let mut user = before.value.clone();
-        enrol(&mut user, message, collection);
+        enrol(&mut user, message, collection, self.now());
         if user.is_only_of(identity.platform) {
             let known = Some(user.display_name).filter(|name| is_name(name));
             let name = message.name.as_deref().and_then(usable_name).or(known);
@@ -137,15 +139,15 @@ impl Accounts {
         let change = if user == before.value {
             change.require(RecordKey::user(user.id), Expect::At(before.revision))
         } else {
-            users::with_changed(change, &before, &mut user)?
+            users::with_changed(change, &before, &mut user, self.now())?
         };
         Ok((user, change))
     }
 }
 
 /// A launch never takes a right. Moodle lets instructors switch to the role of a learner, which must not end their loans.
-fn enrol(user: &mut UserRecord, message: &LaunchMessage, collection: CollectionId) {
-    let new = Enrolment::new(collection, message.course.platform, message.teaches);
+fn enrol(user: &mut UserRecord, message: &LaunchMessage, collection: CollectionId, now: Timestamp) {
+    let new = Enrolment::new(collection, message.course.platform, message.teaches, now);
     user.enrol(Enrolment { administers: message.administers, ..new });
 }
 
@@ -154,9 +156,9 @@ fn title_of(message: &LaunchMessage) -> Option<String> {
     Title::parse(&short).ok().map(Title::into_string)
 }
 
-fn new_collection(title: Option<String>) -> CollectionRecord {
+fn new_collection(title: Option<String>, now: Timestamp) -> CollectionRecord {
     let title = title.unwrap_or_else(|| "Course".to_owned());
-    CollectionRecord { title, allow_comments: true, ..CollectionRecord::new(CollectionId::generate(), None) }
+    CollectionRecord { title, allow_comments: true, ..CollectionRecord::new(CollectionId::generate(), None, now) }
 }
 
 fn unnamed(message: &LaunchMessage) -> &'static str {
@@ -168,7 +170,7 @@ fn random_end() -> String {
 }
 
 /// The user name has a random end. So namesakes do not collide, and nobody takes the name that a school will give out later.
-fn new_user(message: &LaunchMessage, identity: &PlatformIdentity) -> UserRecord {
+fn new_user(message: &LaunchMessage, identity: &PlatformIdentity, now: Timestamp) -> UserRecord {
     let end = random_end();
     let unnamed = unnamed(message);
     let given = message.name.as_deref().and_then(usable_name);
@@ -177,6 +179,6 @@ fn new_user(message: &LaunchMessage, identity: &PlatformIdentity) -> UserRecord 
     UserRecord {
         platforms: vec![identity.clone()],
         made_by: Some(identity.platform),
-        ..UserRecord::new(format!("{start}-{end}"), display_name, Role::Viewer, Vec::new())
+        ..UserRecord::new(format!("{start}-{end}"), display_name, Role::Viewer, Vec::new(), now)
     }
 }

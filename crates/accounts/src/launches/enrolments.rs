@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use jiff::{SignedDuration, Timestamp};
 use triton_api::{
-    CollectionId, PlatformId, ProblemType, RecordKind, UserId, clock,
+    CollectionId, PlatformId, ProblemType, RecordKind, UserId,
     rest::{
         account::Role,
         feature::Feature,
@@ -191,7 +191,7 @@ impl Accounts {
             RecordKind::Session => self.store().get::<SessionRecord>(&own.credential).await?,
             _ => None,
         };
-        if session.and_then(|session| session.value.created_at).is_none_or(|at| at + JOINABLE_FOR < clock::now()) {
+        if session.and_then(|session| session.value.created_at).is_none_or(|at| at + JOINABLE_FOR < self.now()) {
             return Err(ApiError::new(ProblemType::Unauthorized, "Sign in again, to show that this is your account."));
         }
         let launched = match self.person_of_launch(token.strip_prefix(LAUNCH_TOKEN_PREFIX).unwrap_or_default()).await {
@@ -224,8 +224,8 @@ impl Accounts {
             let change = Change::new().put(identity.key(), Expect::Anything, &NameRecord { v: 1, user_id: own })?;
             left.courses.drain(..).for_each(|course| kept.enrol(course));
             kept.platforms.push(identity);
-            let change = users::with_changed(change, &stored_own, &mut kept)?;
-            Ok::<_, ApiError>(((), Some(users::with_changed(change, &stored_other, &mut left)?)))
+            let change = users::with_changed(change, &stored_own, &mut kept, self.now())?;
+            Ok::<_, ApiError>(((), Some(users::with_changed(change, &stored_other, &mut left, self.now())?)))
         })
         .await
     }
@@ -246,7 +246,7 @@ impl Accounts {
             if identity.is_none() && left.is_empty() {
                 return Err(ApiError::not_found("This platform does not know the person."));
             }
-            let change = users::with_changed(Change::new(), &before, &mut user)?;
+            let change = users::with_changed(Change::new(), &before, &mut user, self.now())?;
             Ok((left, Some(identity.iter().fold(change, |change, known| change.delete(known.key(), Expect::Anything)))))
         })
         .await?;

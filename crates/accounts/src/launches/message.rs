@@ -1,5 +1,6 @@
 //! Checks and reads the signed message of a launch.
 
+use jiff::Timestamp;
 use openidconnect::ClaimsVerificationError as Invalid;
 use serde_json::Value;
 use triton_records::CourseId;
@@ -41,10 +42,16 @@ pub struct LaunchMessage {
 
 impl LaunchMessage {
     /// Checks a token with the platform's public keys. After the reason `signature`, newer keys may help.
-    pub fn verify(token: &str, platform: &PlatformRecord, keys: &Value, nonce: &str) -> Result<Self, Refusal> {
+    pub fn verify(
+        token: &str,
+        platform: &PlatformRecord,
+        keys: &Value,
+        nonce: &str,
+        now: Timestamp,
+    ) -> Result<Self, Refusal> {
         let keys = serde_json::from_value(keys.clone())
             .map_err(|_| Refusal::new("keys", "The platform's `jwks_url` does not answer with a list of keys."))?;
-        let claims = id_token::verified_payload(token, (&platform.issuer, &platform.client_id), keys, nonce);
+        let claims = id_token::verified_payload(token, (&platform.issuer, &platform.client_id), keys, nonce, now);
         Self::read(&claims.map_err(|error| refusal_of(&error, token))?.into(), platform)
     }
 

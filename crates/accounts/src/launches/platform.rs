@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use reqwest::Url;
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    PlatformId, ProblemType, UnknownFields, clock,
+    PlatformId, ProblemType, UnknownFields,
     rest::lti::{
         NewPlatform, PLATFORM_ID_BYTES_MAX, PLATFORM_LIST_MAX, PLATFORM_URL_BYTES_MAX, Platform, PlatformPatch,
     },
@@ -54,7 +54,7 @@ impl PlatformIdentity {
 }
 
 impl PlatformRecord {
-    pub fn new(new: NewPlatform) -> Result<Self, ApiError> {
+    pub fn new(new: NewPlatform, now: Timestamp) -> Result<Self, ApiError> {
         let (issuer, client_id) = (new.issuer.trim().to_owned(), new.client_id.trim().to_owned());
         let record = Self {
             v: 1,
@@ -68,7 +68,7 @@ impl PlatformRecord {
             jwks_url: new.jwks_url,
             frame_origins: new.frame_origins,
             counts_as_accounts: new.counts_as_accounts,
-            created_at: clock::now(),
+            created_at: now,
             rest: UnknownFields::new(),
         };
         record.checked()
@@ -213,7 +213,7 @@ mod tests {
     fn platform(issuer: &str, token_url: &str, frame_origins: &[&str]) -> Result<PlatformRecord, ApiError> {
         let new = serde_json::json!({"name": "Moodle", "issuer": issuer, "client_id": "c", "deployment_ids": [" 1 "],
             "auth_url": issuer, "token_url": token_url, "jwks_url": issuer, "frame_origins": frame_origins});
-        PlatformRecord::new(serde_json::from_value(new).unwrap())
+        PlatformRecord::new(serde_json::from_value(new).unwrap(), Timestamp::now())
     }
 
     #[test]

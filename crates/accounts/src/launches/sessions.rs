@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    CollectionId, PlatformId, ProblemType, VideoId, clock,
+    CollectionId, PlatformId, ProblemType, VideoId,
     rest::account::{Role, Scope},
 };
 use triton_http::ApiError;
@@ -107,7 +107,7 @@ impl Accounts {
         key: RecordKey,
         session: &SessionRecord,
     ) -> Result<Option<Person>, StoreError> {
-        let Some(launch) = session.launch.as_ref().filter(|_| session.expires_at > clock::now()) else {
+        let Some(launch) = session.launch.as_ref().filter(|_| session.expires_at > self.now()) else {
             return Ok(None);
         };
         let platform = self.platform(launch.platform).await?.map(|platform| platform.value);

@@ -6,7 +6,7 @@
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use http::HeaderMap;
 use jiff::{SignedDuration, Timestamp};
-use triton_api::{PlatformId, clock};
+use triton_api::PlatformId;
 use triton_http::ApiError;
 
 use super::Refusal;
@@ -47,7 +47,7 @@ impl LaunchState {
 
 impl Accounts {
     pub async fn begin_launch(&self, platform: PlatformId) -> Result<BegunLaunch, ApiError> {
-        let (secret, expires_at) = (secrets::generate(), clock::now() + VALID_FOR);
+        let (secret, expires_at) = (secrets::generate(), self.now() + VALID_FOR);
         let secret_hash = short(&secrets::hash(&secret));
         let content = format!("{platform}.{}.{secret_hash}", expires_at.as_second());
         let (mac, nonce) = self.mac_and_nonce(&content).await?;
@@ -69,7 +69,7 @@ impl Accounts {
             Some(LaunchState { platform, nonce, expires_at, secret_hash: parts.next()?.to_owned() })
         };
         let launch = is_same_secret(given, &mac).then(parsed).flatten().ok_or_else(wrong)?;
-        if launch.expires_at <= clock::now() {
+        if launch.expires_at <= self.now() {
             return Err(Refusal::new("state", "The launch began too long ago. Open the link in the course again."));
         }
         Ok(launch)

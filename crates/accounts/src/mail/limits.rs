@@ -2,7 +2,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 use moka::future::Cache;
-use triton_api::{ProblemType, UserId, clock};
+use triton_api::{ProblemType, UserId};
 use triton_http::{ApiError, ClientAddress};
 
 /// Counting starts again after this time.
@@ -42,8 +42,7 @@ impl Default for MailLimits {
 
 impl MailLimits {
     /// Counts a request. Returns an error if there were too many.
-    pub(crate) async fn count(&self, counted: Counted) -> Result<(), ApiError> {
-        let now = clock::now();
+    pub(crate) async fn count(&self, counted: Counted, now: Timestamp) -> Result<(), ApiError> {
         let entry = self.0.entry(counted).and_upsert_with(|known| {
             let current = known.map(moka::Entry::into_value).filter(|(end, _)| *end > now);
             let (end, count) = current.unwrap_or((now + PERIOD, 0));

@@ -73,8 +73,8 @@ impl Letter {
     /// The number of records that one change can create beside its own operations.
     pub const BUNDLED_MAX: usize = 100;
 
-    pub fn record(&self) -> OutboxRecord {
-        let mut record = OutboxRecord::new(OutboxRecord::MAIL, serde_json::json!(self));
+    pub fn record(&self, now: Timestamp) -> OutboxRecord {
+        let mut record = OutboxRecord::new(OutboxRecord::MAIL, serde_json::json!(self), now);
         // Somebody is waiting for these, and the mail that has been due for the longest time goes first.
         if matches!(self, Self::PasswordReset { .. } | Self::Confirmation { .. }) {
             record.not_before = Timestamp::UNIX_EPOCH;

@@ -46,16 +46,16 @@ pub(crate) async fn reset_password(
     Json(PasswordReset { name }): Json<PasswordReset>,
 ) -> Result<impl IntoResponse, ApiError> {
     if accounts.sends_mail() {
-        accounts.mail_limits().count(Counted::ResetsFrom(client.network())).await?;
+        accounts.mail_limits().count(Counted::ResetsFrom(client.network()), accounts.now()).await?;
         accounts.require_mail().await?;
         let mut person = users::find_by_name(&accounts, &name).await?.map(|user| user.id);
         if let Some(id) = person
-            && accounts.mail_limits().count(Counted::ResetsOf(id)).await.is_err()
+            && accounts.mail_limits().count(Counted::ResetsOf(id), accounts.now()).await.is_err()
         {
             person = None;
         }
         let language = RequestLanguage::of(&headers);
-        let change = Change::new().with_message(&Letter::PasswordReset { person, language }.record())?;
+        let change = Change::new().with_message(&Letter::PasswordReset { person, language }.record(accounts.now()))?;
         accounts.journal().commit(change).await?;
     }
     Ok((Extension(Unaudited), StatusCode::ACCEPTED))
@@ -91,8 +91,8 @@ pub(crate) async fn mail_password_link(
     if !accounts.password_link_works(&user).await? {
         return Err(ApiError::new(ProblemType::Conflict, "This person has no password link. Create one first."));
     }
-    accounts.mail_limits().count(Counted::PasswordLinksOf(id)).await?;
-    let change = Change::new().with_message(&Letter::PasswordLink { person: id }.record())?;
+    accounts.mail_limits().count(Counted::PasswordLinksOf(id), accounts.now()).await?;
+    let change = Change::new().with_message(&Letter::PasswordLink { person: id }.record(accounts.now()))?;
     accounts.journal().commit(change).await?;
     accounts.note(&identity, vec![NotedChange::of_people("password-link-mailed", Some(id), None)]).await;
     Ok((Extension(Unaudited), StatusCode::ACCEPTED))
@@ -171,13 +171,13 @@ async fn use_link(
 
 /// Notes the address that a person wants, and asks its owner to confirm it. The caller has checked it and the password.
 pub(crate) async fn request_address(accounts: &Accounts, id: UserId, address: &str) -> Result<(), ApiError> {
-    accounts.mail_limits().count(Counted::ConfirmationsOf(id)).await?;
+    accounts.mail_limits().count(Counted::ConfirmationsOf(id), accounts.now()).await?;
     decide(accounts.journal(), || async {
         let Stored { value: mut user, revision } =
             users::find(accounts, id).await?.ok_or_else(|| users::not_found(id))?;
         user.pending_email = Some(address.to_owned());
         let change = Change::new().put(RecordKey::user(id), Expect::At(revision), &user)?;
-        Ok::<_, ApiError>(((), Some(change.with_message(&Letter::Confirmation { person: id }.record())?)))
+        Ok::<_, ApiError>(((), Some(change.with_message(&Letter::Confirmation { person: id }.record(accounts.now()))?)))
     })
     .await
 }

@@ -6,7 +6,6 @@
 //! is the same in all mails to an address, and the person's record has its hash.
 
 use jiff::{SignedDuration, Timestamp};
-use triton_api::clock;
 use triton_http::ApiError;
 use triton_metadata::store::Stored;
 
@@ -25,10 +24,10 @@ pub enum Purpose {
 
 impl Purpose {
     /// The end of a new link.
-    fn end(self) -> Timestamp {
+    fn end(self, now: Timestamp) -> Timestamp {
         match self {
-            Self::PasswordReset => clock::now() + SignedDuration::from_hours(1),
-            Self::Confirmation => clock::now() + SignedDuration::from_hours(24),
+            Self::PasswordReset => now + SignedDuration::from_hours(1),
+            Self::Confirmation => now + SignedDuration::from_hours(24),
             Self::Unsubscription => Timestamp::MAX,
         }
     }
@@ -50,7 +49,7 @@ impl Accounts {
         if !self.permits(purpose, user).await? {
             return Ok(None);
         }
-        let token = self.token_until(purpose, user, purpose.end().as_second()).await?;
+        let token = self.token_until(purpose, user, purpose.end(self.now()).as_second()).await?;
         let hash = token.as_ref().and_then(|token| kept_hash(purpose, user, token));
         if let Some(hash) = hash.filter(|hash| !user.unsubscription_hashes.contains(hash)) {
             let keep = |user: &mut UserRecord| {
@@ -72,7 +71,7 @@ impl Accounts {
     ) -> Result<Option<Stored<UserRecord>>, ApiError> {
         let Some((id, rest)) = links::split_token(token) else { return Ok(None) };
         let end = rest.get(links::SECRET_CHARS..).and_then(|end| end.parse::<i64>().ok());
-        let Some(end) = end.filter(|end| *end > clock::now().as_second()) else { return Ok(None) };
+        let Some(end) = end.filter(|end| *end > self.now().as_second()) else { return Ok(None) };
         let Some(user) = users::find(self, id).await? else { return Ok(None) };
         let expected = self.token_until(purpose, &user.value, end).await?;
         let is_kept =

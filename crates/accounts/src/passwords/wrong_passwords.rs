@@ -2,7 +2,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
-use triton_api::{clock, rest::account::folded_name};
+use triton_api::rest::account::folded_name;
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, decide},
@@ -47,7 +47,7 @@ impl<'a> WrongPasswords<'a> {
         let added = decide(self.accounts.journal(), || async {
             let stored = self.accounts.store().get::<WrongPasswordsRecord>(&self.key).await?;
             let expect = stored.as_ref().map_or(Expect::Absent, |stored| Expect::At(stored.revision));
-            let now = clock::now();
+            let now = self.accounts.now();
             let current = stored.map(|stored| stored.value).filter(|record| record.expires_at > now);
             let memory = SignedDuration::try_from(MEMORY).unwrap_or(SignedDuration::MAX);
             let mut record = current.unwrap_or(WrongPasswordsRecord { v: 1, count: 0, expires_at: now + memory });
@@ -73,6 +73,6 @@ impl<'a> WrongPasswords<'a> {
 
     async fn current(&self) -> Result<Option<Stored<WrongPasswordsRecord>>, ApiError> {
         let record = self.accounts.store().get::<WrongPasswordsRecord>(&self.key).await?;
-        Ok(record.filter(|record| record.value.expires_at > clock::now()))
+        Ok(record.filter(|record| record.value.expires_at > self.accounts.now()))
     }
 }

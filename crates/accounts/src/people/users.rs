@@ -2,6 +2,7 @@
 
 mod lookups;
 
+use jiff::Timestamp;
 use triton_api::{
     ProblemType, UserId,
     rest::{
@@ -115,7 +116,7 @@ pub(crate) async fn create_with(
         password_hash,
         email: new.email.clone(),
         needs_claim: identity.is_some_and(|identity| identity.needs_claim),
-        ..UserRecord::new(name, display_name, new.role, checked_groups(&new.groups)?)
+        ..UserRecord::new(name, display_name, new.role, checked_groups(&new.groups)?, accounts.now())
     };
     let created = invitation_routes::with_one_use(accounts, invitation, |groups| async {
         let user =
@@ -155,8 +156,9 @@ pub(crate) fn with_changed(
     change: Change,
     before: &Stored<UserRecord>,
     user: &mut UserRecord,
+    now: Timestamp,
 ) -> Result<Change, JournalError> {
-    user.follow_change(&before.value);
+    user.follow_change(&before.value, now);
     change.put(RecordKey::user(user.id), Expect::At(before.revision), user)
 }
 
@@ -237,7 +239,7 @@ pub(crate) async fn edit(accounts: &Accounts, id: UserId, patch: UserPatch) -> R
                 user.forget_wrong_codes();
             }
         }
-        let mut change = with_changed(Change::new(), &before, &mut user)?;
+        let mut change = with_changed(Change::new(), &before, &mut user, accounts.now())?;
         if before.value.is_active_admin() && !user.is_active_admin() {
             change = require_other_admin(accounts, &[id], change).await?;
         }
@@ -271,7 +273,7 @@ pub(crate) async fn edit_many(
             edit(&mut user)?;
             if user != before.value {
                 demotes_admin |= before.value.is_active_admin() && !user.is_active_admin();
-                change = Some(with_changed(change.unwrap_or_default(), &before, &mut user)?);
+                change = Some(with_changed(change.unwrap_or_default(), &before, &mut user, accounts.now())?);
             }
             people.push(user);
         }

@@ -1,24 +1,23 @@
 //! Compares a person before and after a change, as [`triton_records::audience`] does for videos and collections.
 
 use jiff::Timestamp;
-use triton_api::clock;
 use triton_records::audience::{Memberships, Principal};
 
 use crate::records::UserRecord;
 
 impl UserRecord {
     /// Ends the person's earlier grants if they have lost something since `before`, and notes the groups that they have joined.
-    pub(crate) fn follow_change(&mut self, before: &Self) {
+    pub(crate) fn follow_change(&mut self, before: &Self, now: Timestamp) {
         let is_demoted = self.role < before.role || (self.disabled && !before.disabled);
         if is_demoted || !self.memberships().contain(&before.memberships()) {
             self.access_epoch += 1;
         }
         if before.disabled && !self.disabled {
-            self.returned_at = Some(clock::now());
+            self.returned_at = Some(now);
         }
         self.joined_at.retain(|group, _| self.groups.contains(group));
         for group in self.groups.iter().filter(|group| !before.groups.contains(group)) {
-            self.joined_at.entry(group.clone()).or_insert_with(clock::now);
+            self.joined_at.entry(group.clone()).or_insert(now);
         }
     }
 

@@ -18,27 +18,28 @@ pub fn reason_to_play(
     video: &VideoRecord,
     collections: &VideoCollections,
     through: Option<CollectionId>,
+    now: Timestamp,
 ) -> Option<(Reason, Option<Timestamp>)> {
     let (epoch, home) = (video.access.epoch, collections.home.as_ref());
     let (reason, within) = match home {
-        _ if may(&Identity::ANYBODY, Action::Watch, video, home) => return None,
-        _ if may(caller, Action::Watch, video, None) => (Reason::Epoch(epoch), Within::default()),
-        Some(home) if may(caller, Action::Watch, video, Some(home)) => {
+        _ if may(&Identity::ANYBODY, Action::Watch, video, home, now) => return None,
+        _ if may(caller, Action::Watch, video, None, now) => (Reason::Epoch(epoch), Within::default()),
+        Some(home) if may(caller, Action::Watch, video, Some(home), now) => {
             (Reason::Home { epoch, home_epoch: home.access.epoch }, Some(home).into())
         }
         _ => {
-            let admitting = collections.borrowers.iter().filter(|borrower| may_borrowed(caller, video, borrower));
+            let admitting = collections.borrowers.iter().filter(|borrower| may_borrowed(caller, video, borrower, now));
             let borrower = admitting.max_by_key(|borrower| Some(borrower.id) == through)?;
             let loan_epoch = video.loan_to(borrower.id)?.epoch;
             (Reason::Loan { epoch, loan_epoch, borrower_epoch: borrower.access.epoch }, Within::loan_to(borrower))
         }
     };
-    Some((reason, watching_ends_at(caller, video, within)))
+    Some((reason, watching_ends_at(caller, video, within, now)))
 }
 
 impl Reason {
     /// Returns true if a grant with this reason still plays the video.
-    pub fn holds(self, video: &MediaState) -> bool {
+    pub fn holds(self, video: &MediaState, now: Timestamp) -> bool {
         match (video.publication, self) {
             (Publication::Deleted, _) => false,
             // Another web service has just issued the grant, and the video's record has not arrived here yet.
@@ -52,7 +53,7 @@ impl Reason {
             (_, Self::Loan { epoch, loan_epoch, borrower_epoch }) => {
                 epoch == video.access_epoch && video.has_loan(loan_epoch, borrower_epoch)
             }
-            (_, Self::Link(link)) => video.admits_link(link),
+            (_, Self::Link(link)) => video.admits_link(link, now),
         }
     }
 }

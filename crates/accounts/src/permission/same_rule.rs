@@ -53,15 +53,21 @@ async fn lists_and_media_follow_the_rules_of_may() {
             .commit(Change::new().put_imported(RecordKey::video(video.id), Expect::Anything, video).unwrap())
             .await
             .unwrap();
-        let is_open = store.media_state(video.id).await.unwrap().audience() != MediaAudience::GrantOnly;
-        assert_eq!(is_open, is_visible(&ANONYMOUS, video, home(video)), "media without a grant: {video:?}");
+        let is_open = store.media_state(video.id).await.unwrap().audience(Timestamp::now()) != MediaAudience::GrantOnly;
+        assert_eq!(
+            is_open,
+            is_visible(&ANONYMOUS, video, home(video), Timestamp::now()),
+            "media without a grant: {video:?}"
+        );
     }
 
     let entries = EntriesRecord { shortcuts: videos.iter().map(|video| video.id).collect(), ..Default::default() };
     let operators = [true, false].map(|is_signed| Identity::Operator { is_signed });
     for caller in (0..PEOPLE).map(|_| random.person()).chain(operators).chain([ANONYMOUS]) {
-        let is_listed =
-            |all, video| is_visible(&caller, video, within(video)) && is_offered(&caller, all, video, within(video));
+        let is_listed = |all, video| {
+            is_visible(&caller, video, within(video), Timestamp::now())
+                && is_offered(&caller, all, video, within(video))
+        };
         for all in [false, true] {
             let listed = list(&store, list_viewer(&caller, all)).await;
             for video in &videos {
@@ -75,8 +81,8 @@ async fn lists_and_media_follow_the_rules_of_may() {
         let listing = CollectionListing { viewer: viewer.clone(), limit: usize::MAX, ..Default::default() };
         let found = store.collections(&listing).await.unwrap();
         for collection in collections {
-            let may_watch = may_collection(&caller, Action::Watch, collection);
-            let is_in_charge = is_in_charge_of(&caller, collection);
+            let may_watch = may_collection(&caller, Action::Watch, collection, Timestamp::now());
+            let is_in_charge = is_in_charge_of(&caller, collection, Timestamp::now());
             assert!(
                 (may_watch && (is_in_charge || !collection.is_archived))
                     || found.iter().all(|found| found.id != collection.id.to_string()),
@@ -95,13 +101,16 @@ async fn lists_and_media_follow_the_rules_of_may() {
                 let waits = !is_in_charge && loan.is_some_and(|loan| loan.available_from == Some(Timestamp::MAX));
                 let expected = !waits && ((is_member && is_presentable(&caller, video)) || is_listed(true, video));
                 assert_eq!(inside.contains(&video.id), expected, "inside: {caller:?} {collection:?} {video:?}");
-                assert!(!expected || is_visible(&caller, video, within(video)), "{caller:?} {collection:?} {video:?}");
+                assert!(
+                    !expected || is_visible(&caller, video, within(video), Timestamp::now()),
+                    "{caller:?} {collection:?} {video:?}"
+                );
             }
         }
         let Some(id) = caller.owner_id() else { continue };
         let listed = list(&store, ListViewer::Owner(id)).await;
         for video in &videos {
-            let expected = is_visible(&caller, video, home(video)) && video.access.owner == Some(id);
+            let expected = is_visible(&caller, video, home(video), Timestamp::now()) && video.access.owner == Some(id);
             assert_eq!(listed.contains(&video.id), expected, "own videos: {caller:?} {video:?}");
         }
     }
@@ -119,7 +128,7 @@ fn audience_names_exactly_the_people_who_may_watch() {
         let of_video = who_can_watch(Watchable::Video(&video, within), now);
         let of_home = who_can_watch(Watchable::Collection(&home), now);
         let is_open = !of_video.visibility.is_restricted() && of_video.withheld.is_none();
-        assert_eq!(is_open, may(&ANONYMOUS, Action::Watch, &video, within), "{video:?} {home:?}");
+        assert_eq!(is_open, may(&ANONYMOUS, Action::Watch, &video, within, Timestamp::now()), "{video:?} {home:?}");
         let (id, role) = (random.one_of(&ids), random.one_of(&[Role::Viewer, Role::Creator]));
         let learning = Learning { courses: random.courses(), ..Learning::default() };
         for caller in [ANONYMOUS, person(id, role, random.groups(), Scope::ALL.to_vec(), learning)] {
@@ -129,7 +138,10 @@ fn audience_names_exactly_the_people_who_may_watch() {
             };
             assert_eq!(
                 [is_named(&of_video, video.access.owner), is_named(&of_home, home.access.owner)],
-                [may(&caller, Action::Watch, &video, within), may_collection(&caller, Action::Watch, &home)],
+                [
+                    may(&caller, Action::Watch, &video, within, Timestamp::now()),
+                    may_collection(&caller, Action::Watch, &home, Timestamp::now())
+                ],
                 "{caller:?} {video:?} {within:?}"
             );
         }
@@ -145,8 +157,11 @@ fn sender_gains_only_the_right_to_watch_and_nobody_else_gains_anything() {
         let mut unsigned = video.clone();
         let sender = unsigned.hand_in.as_mut().and_then(|hand_in| hand_in.sender.take());
         let rights = |video: &VideoRecord| {
-            let may = |action| may(&caller, action, video, home.as_ref());
-            (may(Action::Watch), [may(Action::Manage), may(Action::Own), may_download(&caller, video, home.as_ref())])
+            let may = |action| may(&caller, action, video, home.as_ref(), Timestamp::now());
+            (
+                may(Action::Watch),
+                [may(Action::Manage), may(Action::Own), may_download(&caller, video, home.as_ref(), Timestamp::now())],
+            )
         };
         let (watched_before, others) = rights(&unsigned);
         let is_reached = launched(&caller).is_none_or(|course| video.collection == Some(course));
@@ -167,23 +182,32 @@ fn loan_grants_only_watching_within_all_times() {
         let borrowers: Vec<_> = random.collections.map(|id| random.collection(id)).into();
         let within = Within { home: home.as_ref(), borrowers: &borrowers };
         for action in [Action::Manage, Action::Own] {
-            assert_eq!(may(&caller, action, &video, within), may(&caller, action, &video, home.as_ref()));
+            assert_eq!(
+                may(&caller, action, &video, within, Timestamp::now()),
+                may(&caller, action, &video, home.as_ref(), Timestamp::now())
+            );
         }
         let admits = |borrower: &CollectionRecord| {
             let has_started = |loan: &LoanRecord| loan.available_from != Some(Timestamp::MAX);
             video.loan_to(borrower.id).is_some_and(|loan| {
-                is_in_charge_of(&caller, borrower)
-                    || (has_started(loan) && may_collection(&caller, Action::Watch, borrower))
+                is_in_charge_of(&caller, borrower, Timestamp::now())
+                    || (has_started(loan) && may_collection(&caller, Action::Watch, borrower, Timestamp::now()))
             })
         };
-        let (before, after) =
-            (may(&caller, Action::Watch, &video, home.as_ref()), may(&caller, Action::Watch, &video, within));
-        assert_eq!(after, before || (!video.is_withheld() && borrowers.iter().any(admits)), "{caller:?} {video:?}");
+        let (before, after) = (
+            may(&caller, Action::Watch, &video, home.as_ref(), Timestamp::now()),
+            may(&caller, Action::Watch, &video, within, Timestamp::now()),
+        );
+        assert_eq!(
+            after,
+            before || (!video.is_withheld(Timestamp::now()) && borrowers.iter().any(admits)),
+            "{caller:?} {video:?}"
+        );
         if after && !before {
             gains += 1;
-            assert!(!may_download(&caller, &video, home.as_ref()));
+            assert!(!may_download(&caller, &video, home.as_ref(), Timestamp::now()));
             video.available_until = Some(Timestamp::now() + jiff::SignedDuration::from_hours(1));
-            assert_eq!(watching_ends_at(&caller, &video, within), video.available_until);
+            assert_eq!(watching_ends_at(&caller, &video, within, Timestamp::now()), video.available_until);
         }
     }
     assert!(gains > 0);
@@ -204,13 +228,19 @@ fn launch_reaches_only_its_course_and_the_videos_that_an_instructor_manages() {
         let whole = person(known.id, known.role, known.groups.clone(), Scope::ALL.to_vec(), whole);
         let is_expected = video.collection == Some(course)
             || video.loan_to(course).is_some()
-            || may(&whole, Action::Manage, &video, within)
-            || may(&stranger, Action::Watch, &video, within);
-        assert!(is_expected || !may(&caller, Action::Watch, &video, within), "{caller:?} {video:?}");
-        hidden += usize::from(!is_expected && may(&whole, Action::Watch, &video, within));
+            || may(&whole, Action::Manage, &video, within, Timestamp::now())
+            || may(&stranger, Action::Watch, &video, within, Timestamp::now());
+        assert!(is_expected || !may(&caller, Action::Watch, &video, within, Timestamp::now()), "{caller:?} {video:?}");
+        hidden += usize::from(!is_expected && may(&whole, Action::Watch, &video, within, Timestamp::now()));
         for other in all.iter().filter(|other| other.id != course) {
-            assert_eq!(may_collection(&caller, Action::Watch, other), may_collection(&stranger, Action::Watch, other));
-            assert!(!may_collection(&caller, Action::Manage, other) && !super::may_upload_into(&caller, other));
+            assert_eq!(
+                may_collection(&caller, Action::Watch, other, Timestamp::now()),
+                may_collection(&stranger, Action::Watch, other, Timestamp::now())
+            );
+            assert!(
+                !may_collection(&caller, Action::Manage, other, Timestamp::now())
+                    && !super::may_upload_into(&caller, other)
+            );
         }
     }
     assert!(hidden > 0);
@@ -257,7 +287,7 @@ fn is_offered(caller: &Identity, all: bool, video: &VideoRecord, within: Within<
     // Only the owner, the editors and the administrators may watch a withheld video.
     let mut withheld = video.clone();
     (withheld.available_from, withheld.hand_in) = (Some(Timestamp::MAX), None);
-    let is_in_charge = may(caller, Action::Watch, &withheld, within);
+    let is_in_charge = may(caller, Action::Watch, &withheld, within, Timestamp::now());
     if all && is_in_charge {
         return true;
     }
@@ -278,7 +308,7 @@ fn is_offered(caller: &Identity, all: bool, video: &VideoRecord, within: Within<
         collection.access.owner = None;
     }
     let home = listed.iter().find(|home| Some(home.id) == video.collection);
-    let is_in_audience = may(&as_viewer, Action::Watch, &plain, Within { home, borrowers: &listed });
+    let is_in_audience = may(&as_viewer, Action::Watch, &plain, Within { home, borrowers: &listed }, Timestamp::now());
     video.visibility != Visibility::Unlisted && is_in_audience && (is_in_charge || is_presentable(caller, video))
 }
 
@@ -289,7 +319,7 @@ fn is_presentable(caller: &Identity, video: &VideoRecord) -> bool {
         }
         _ => !finders.are_everybody(Timestamp::now()),
     });
-    !waits && !video.is_withheld() && !matches!(video.state, VideoState::Uploading | VideoState::Failed)
+    !waits && !video.is_withheld(Timestamp::now()) && !matches!(video.state, VideoState::Uploading | VideoState::Failed)
 }
 
 async fn list(store: &Store, viewer: ListViewer) -> HashSet<VideoId> {
@@ -298,7 +328,7 @@ async fn list(store: &Store, viewer: ListViewer) -> HashSet<VideoId> {
 }
 
 fn person(id: UserId, role: Role, groups: Vec<String>, scopes: Vec<Scope>, learning: Learning) -> Identity {
-    let mut user = UserRecord::new("x".to_owned(), "x".to_owned(), role, groups);
+    let mut user = UserRecord::new("x".to_owned(), "x".to_owned(), role, groups, Timestamp::now());
     (user.id, user.created_at) = (id, Timestamp::UNIX_EPOCH);
     user.courses.clone_from(&learning.courses);
     user.joined_at.insert(GROUPS[0].to_owned(), Timestamp::MAX);
@@ -325,7 +355,7 @@ impl Random {
         use {VideoState::*, Visibility::*};
         let ids = self.ids;
         let owner = self.rng.random_bool(0.8).then(|| self.one_of(&ids));
-        let mut video = VideoRecord::uploading(VideoId::generate(), owner, "a.mp4");
+        let mut video = VideoRecord::uploading(VideoId::generate(), owner, "a.mp4", Timestamp::now());
         video.visibility = self.one_of(&[Public, Unlisted, Internal, Private, Private]);
         let state = self.one_of(&[Uploading, Queued, Processing, Ready, Failed]);
         video.access.users = self.some_of(&ids, 0.2);
@@ -338,7 +368,10 @@ impl Random {
         for id in
             self.some_of(&collections, 0.1).into_iter().filter(|id| video.collection != Some(*id)).collect::<Vec<_>>()
         {
-            video.loans.push(LoanRecord { available_from: self.one_of(&TIMES), ..LoanRecord::new(id, None) });
+            video.loans.push(LoanRecord {
+                available_from: self.one_of(&TIMES),
+                ..LoanRecord::new(id, None, Timestamp::now())
+            });
         }
         let is_released = self.rng.random_bool(0.5);
         let sender = self.rng.random_bool(0.7).then(|| self.one_of(&ids));
@@ -386,7 +419,8 @@ impl Random {
     fn collection(&mut self, id: CollectionId) -> CollectionRecord {
         use Visibility::*;
         let (ids, number) = (self.ids, self.collections.iter().position(|other| *other == id).unwrap());
-        let mut collection = CollectionRecord::new(id, self.rng.random_bool(0.8).then(|| self.one_of(&ids)));
+        let mut collection =
+            CollectionRecord::new(id, self.rng.random_bool(0.8).then(|| self.one_of(&ids)), Timestamp::now());
         collection.visibility = [Private, Unlisted, Private, Public, Internal][number % 5];
         collection.access.users = self.some_of(&ids, 0.2);
         collection.access.groups = self.groups();
@@ -413,7 +447,7 @@ impl Random {
         let chosen = self.some_of(&collections, 0.2);
         let enrol = |collection| {
             let teaches = self.rng.random_bool(0.4);
-            Enrolment { since, ..Enrolment::new(collection, platform, teaches) }
+            Enrolment { since, ..Enrolment::new(collection, platform, teaches, Timestamp::now()) }
         };
         chosen.into_iter().map(enrol).collect()
     }

@@ -11,7 +11,7 @@ use http::{HeaderMap, StatusCode};
 use jiff::SignedDuration;
 use serde::Deserialize;
 use triton_api::{
-    InvitationId, Page, ProblemType, UnknownFields, UserId, clock,
+    InvitationId, Page, ProblemType, UnknownFields, UserId,
     rest::{
         account::{AcceptedInvitation, Invitation, NewInvitation, NewUser, OpenInvitation, Role, SessionInfo, route},
         activity::ActivityKind,
@@ -134,7 +134,7 @@ async fn check_mail(accounts: &Accounts, caller: &Identity, address: &str) -> Re
     mail::check_address(address)?;
     accounts.require_mail().await?;
     match caller.user_id().filter(|_| !caller.is_admin()) {
-        Some(leader) => accounts.mail_limits().count(Counted::InvitationsBy(leader)).await,
+        Some(leader) => accounts.mail_limits().count(Counted::InvitationsBy(leader), accounts.now()).await,
         None => Ok(()),
     }
 }
@@ -165,7 +165,7 @@ pub(super) async fn create_invitation(
     headers: HeaderMap,
     Json(new): Json<NewInvitation>,
 ) -> Result<Response, ApiError> {
-    let now = clock::now();
+    let now = accounts.now();
     let expires_at = new.expires_at.unwrap_or(now + VALID_FOR);
     if expires_at <= now || expires_at > now + VALID_FOR_MAX {
         let detail = "`expires_at` must be in the future, but not more than 90 days ahead.";
@@ -212,7 +212,7 @@ pub(super) async fn create_invitation(
         change = change.delete(key.clone(), Expect::Anything);
     }
     if record.email.is_some() {
-        change = change.with_message(&Letter::Invitation { id: record.id }.record())?;
+        change = change.with_message(&Letter::Invitation { id: record.id }.record(accounts.now()))?;
     }
     accounts.journal().commit(change).await?;
     let invitation = Json(view(&accounts, &headers, &record));
@@ -325,7 +325,7 @@ pub(super) async fn accept_with_account(
             return Ok((None, None));
         }
         let mut user = UserRecord { role, groups, needs_claim: before.needs_claim && is_allowed, ..before.clone() };
-        let change = users::with_changed(Change::new(), &stored, &mut user)?;
+        let change = users::with_changed(Change::new(), &stored, &mut user, accounts.now())?;
         Ok::<_, ApiError>((Some(user), Some(change)))
     })
     .await?;

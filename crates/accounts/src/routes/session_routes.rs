@@ -9,7 +9,7 @@ use axum::{
 use http::{HeaderMap, HeaderValue, StatusCode, header, request::Parts};
 use jiff::SignedDuration;
 use triton_api::{
-    Page, ProblemType, clock,
+    Page, ProblemType,
     rest::account::{Credentials, NAME_CHARS_MAX, NewUser, Role, Session, SessionInfo, Setup, User, route},
 };
 use triton_http::{
@@ -187,7 +187,7 @@ pub(super) async fn list_sessions(
 ) -> Result<Json<Page<Session>>, ApiError> {
     identity.require_full_access()?;
     let current = &identity.require_person()?.credential;
-    let (prefix, now) = (RecordKey::sessions_prefix(id), clock::now());
+    let (prefix, now) = (RecordKey::sessions_prefix(id), accounts.now());
     let sessions = accounts.store().list::<SessionRecord>(&prefix, SESSIONS_READ_MAX).await?;
     let live = sessions.into_iter().filter(|(_, session)| session.value.expires_at > now);
     let view = |(key, session): (RecordKey, Stored<SessionRecord>)| {
@@ -283,7 +283,7 @@ async fn extend_session(accounts: &Accounts, request: &HeaderMap) -> Result<Opti
     let Some((key, session)) = accounts.session(cookie).await? else { return Ok(None) };
     let Stored { value: mut session, revision } = session;
     let valid_for = SessionKind::Password.valid_for();
-    let expires_at = clock::now() + valid_for;
+    let expires_at = accounts.now() + valid_for;
     if !session.is_extendable || expires_at.duration_since(session.expires_at) < EXTENSION_INTERVAL {
         return Ok(None);
     }

@@ -3,7 +3,7 @@
 use axum::{extract::State, response::IntoResponse};
 use http::{StatusCode, header::LOCATION};
 use triton_api::{
-    Page, ProblemType, TokenId, UnknownFields, clock,
+    Page, ProblemType, TokenId, UnknownFields,
     rest::account::{CreatedToken, NewToken, Scope, TOKEN_PREFIX, Token, route},
 };
 use triton_http::{
@@ -59,7 +59,7 @@ pub(super) async fn create_token(
 ) -> Result<impl IntoResponse, ApiError> {
     identity.require_full_access()?;
     let unprocessable = |detail: &str| ApiError::new(ProblemType::Unprocessable, detail);
-    let now = clock::now();
+    let now = accounts.now();
     if new.expires_at.is_some_and(|expires_at| expires_at <= now) {
         return Err(unprocessable("`expires_at` is in the past."));
     }

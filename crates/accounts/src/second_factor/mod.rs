@@ -13,7 +13,7 @@ pub(crate) mod routes;
 
 use serde::Deserialize as _;
 use serde_json::Value;
-use triton_api::{ProblemType, RecordKind, UserId, clock, rest::account::Role};
+use triton_api::{ProblemType, RecordKind, UserId, rest::account::Role};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, decide},
@@ -78,7 +78,7 @@ impl Accounts {
         let answer = decide(self.journal(), || async {
             let changed = || ApiError::new(ProblemType::Conflict, "Your account has changed. Try again.");
             let mut user = users::find(self, id).await?.ok_or_else(changed)?;
-            match user.value.second_factor.as_mut().ok_or_else(changed)?.attempt(code, clock::now()) {
+            match user.value.second_factor.as_mut().ok_or_else(changed)?.attempt(code, self.now()) {
                 Attempt::Accepted => decision(user).await.map(|(answer, change)| (Some(answer), Some(change))),
                 Attempt::Wrong => Ok((None, Some(rewritten(&user)?))),
                 Attempt::Wait(time) => Err(too_many(time.as_secs().unsigned_abs() + 1)),

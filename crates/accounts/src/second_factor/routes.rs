@@ -7,7 +7,7 @@ use axum::{
 };
 use http::{HeaderMap, StatusCode, header::CACHE_CONTROL};
 use triton_api::{
-    ProblemType, UserId, clock,
+    ProblemType, UserId,
     rest::{
         feature::Feature,
         second_factor::{FirstCode, NewSecondFactor, RecoveryCodes, SecondFactorProof, SecondFactorSecret, route},
@@ -93,7 +93,7 @@ pub(crate) async fn confirm_second_factor(
     check_is_off(&accounts.user(id).await?.filter(|user| user.second_factor.is_some()).ok_or_else(not_begun)?)?;
     let enabled = accounts.decide_with_code(id, &code, ProblemType::Forbidden, |mut user| async move {
         check_is_off(&user.value)?;
-        let codes = user.value.second_factor.as_mut().ok_or_else(not_begun)?.enable(clock::now());
+        let codes = user.value.second_factor.as_mut().ok_or_else(not_begun)?.enable(accounts.now());
         Ok((codes, with_end_of_other_sessions(accounts, id, kept, rewritten(&user)?).await?))
     });
     let recovery_codes = enabled.await?;

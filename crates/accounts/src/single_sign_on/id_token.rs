@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
+use jiff::Timestamp;
 use openidconnect::{
     ClaimsVerificationError, ClientId, IssuerUrl, Nonce,
     core::{CoreIdToken, CoreIdTokenClaims, CoreIdTokenVerifier, CoreJsonWebKeySet},
@@ -35,13 +36,14 @@ pub(crate) fn verified_payload(
     (issuer, client_id): (&str, &str),
     keys: CoreJsonWebKeySet,
     nonce: &str,
+    now: Timestamp,
 ) -> Result<Map<String, Value>, ClaimsVerificationError> {
     let malformed = |error: &dyn std::error::Error| ClaimsVerificationError::Other(error.to_string());
     let token: CoreIdToken = text.parse().map_err(|error| malformed(&error))?;
     let (issuer, client_id) =
         (IssuerUrl::new(issuer.to_owned()).map_err(|error| malformed(&error))?, ClientId::new(client_id.to_owned()));
     let verifier = CoreIdTokenVerifier::new_public_client(client_id.clone(), issuer, keys)
-        .set_time_fn(|| (std::time::SystemTime::from(triton_api::clock::now()) - LEEWAY).into());
+        .set_time_fn(|| (std::time::SystemTime::from(now) - LEEWAY).into());
     let checked = claims(&token, &verifier, &client_id, &Nonce::new(nonce.to_owned()))?;
     if checked.authorized_party().is_some_and(|party| *party != client_id) {
         return Err(ClaimsVerificationError::InvalidAudience("`azp` names another application".to_owned()));

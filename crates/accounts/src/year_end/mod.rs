@@ -12,7 +12,7 @@ mod proposal;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    CollectionId, ProblemType, UnknownFields, UserId, clock,
+    CollectionId, ProblemType, UnknownFields, UserId,
     rest::{
         people::Removal,
         year_end::{YearPlan, YearRun},
@@ -117,12 +117,12 @@ impl Accounts {
                 number: plan.number,
                 plan_digest: plan_digest.clone(),
                 moved_at: (!plan.moves.is_empty())
-                    .then(clock::now)
+                    .then(|| self.now())
                     .or(last.as_ref().and_then(|last| last.value.moved_at)),
                 steps_total: steps.len(),
                 steps,
                 steps_done: 0,
-                started_at: clock::now(),
+                started_at: self.now(),
                 ended_at: None,
                 rest: UnknownFields::new(),
             };
@@ -162,7 +162,7 @@ impl Accounts {
         let mut record = run.value.clone();
         record.steps.remove(0);
         record.steps_done += 1;
-        record.ended_at = record.steps.is_empty().then(clock::now);
+        record.ended_at = record.steps.is_empty().then(|| self.now());
         let mut change = Change::new().put(RecordKey::year_end(), Expect::At(run.revision), &record)?;
         if let Some(name) = freed {
             change = change.delete(groups::key(name), Expect::Anything);
@@ -185,7 +185,7 @@ impl Accounts {
             let Some(Stored { mut value, revision }) = unfinished else {
                 return Err(ApiError::new(ProblemType::Conflict, "No end of the year is under way."));
             };
-            value.ended_at = Some(clock::now());
+            value.ended_at = Some(self.now());
             value.steps.retain(|step| !matches!(step, Step::Leavers { .. }));
             Ok((value.view(), Some(Change::new().put(RecordKey::year_end(), Expect::At(revision), &value)?)))
         });

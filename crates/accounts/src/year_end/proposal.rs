@@ -3,12 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::SignedDuration;
-use triton_api::{
-    clock,
-    rest::{
-        account::Role,
-        year_end::{GroupMove, PLANNED_COURSES_MAX, YearCourse, YearEnd, YearPlan},
-    },
+use triton_api::rest::{
+    account::Role,
+    year_end::{GroupMove, PLANNED_COURSES_MAX, YearCourse, YearEnd, YearPlan},
 };
 use triton_http::ApiError;
 use triton_records::RecordKey;
@@ -41,7 +38,7 @@ impl Accounts {
             heir: people.iter().find(|user| Some(user.id) == caller.user_id()).map(|user| user.name.clone()),
             ..YearPlan::default()
         };
-        if let Some(recent) = last.as_ref().filter(|last| last.moved_at.is_some_and(|at| at + RECENT > clock::now())) {
+        if let Some(recent) = last.as_ref().filter(|last| last.moved_at.is_some_and(|at| at + RECENT > self.now())) {
             add_remaining(&mut proposal, &recent.steps, &known);
             proposal.archive.retain(|id| courses.iter().any(|course| course.id == *id));
         } else {

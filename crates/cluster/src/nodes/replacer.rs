@@ -5,7 +5,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use triton_api::{NodeId, clock};
+use triton_api::NodeId;
 use triton_http::background::BackgroundWork;
 use triton_metadata::journal::{Change, Expect};
 use triton_records::RecordKey;
@@ -81,7 +81,7 @@ impl Cluster {
         let due = |situation: &Situation| {
             let nodes = situation.record.nodes().into_iter();
             let observations = nodes.map(|node| (node.id, self.inner.health.status(node).observation())).collect();
-            decide(situation, &state.staged(), &observations, delays, clock::now())
+            decide(situation, &state.staged(), &observations, delays, self.records.now())
         };
         if due(&self.known_situation(&state).await?).is_empty() {
             return Ok(None);
@@ -101,7 +101,7 @@ impl Cluster {
 
     async fn carry_out(&self, decision: &Decision, proposal: Proposal, state: &State) -> Result<(), ClusterError> {
         let record = &state.layout.value;
-        let now = clock::now();
+        let now = self.records.now();
         let since_of = |id| record.node(id).and_then(|node| self.inner.health.status(node).since).unwrap_or(now);
         let since = decision.nodes().iter().copied().map(since_of).max().unwrap_or(now);
         let past = self.records.replacements().await?;

@@ -143,7 +143,11 @@ mod tests {
     use super::*;
 
     fn record(id: VideoId, fields: Value) -> String {
-        serde_json::to_string(&triton_testkit::patched(&VideoRecord::uploading(id, None, "a.mp4"), fields)).unwrap()
+        serde_json::to_string(&triton_testkit::patched(
+            &VideoRecord::uploading(id, None, "a.mp4", jiff::Timestamp::now()),
+            fields,
+        ))
+        .unwrap()
     }
 
     fn is_orphan(references: &References, id: VideoId, rest: &str) -> bool {

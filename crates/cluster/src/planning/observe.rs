@@ -7,7 +7,7 @@ use std::{
 };
 
 use triton_api::{
-    Epoch, NodeId, PartitionId, clock,
+    Epoch, NodeId, PartitionId,
     rest::{feature::Feature, layout::LayoutNode},
 };
 
@@ -38,7 +38,7 @@ impl Cluster {
         in_flux: BTreeSet<PartitionId>,
     ) -> Result<Outlook, ClusterError> {
         let mut situation = Situation { comparison, ..self.known_situation(&self.records.state().await?).await? };
-        situation.past.forget_expired(clock::now());
+        situation.past.forget_expired(self.records.now());
         let paused = situation.migration.as_ref().map(|running| running.paused);
         let basis = (situation.record.rank(), paused, situation.infos.keys().copied().collect());
         let mut kept = Arc::clone(&self.inner.kept_outlook).lock_owned().await;

@@ -130,7 +130,7 @@ fn video() -> VideoRecord {
     };
     let fields = json!({"state": "queued", "original": {"len_bytes": 2 * PART_BYTES + 5}, "captions": [caption],
         "chosen_poster": "a-picture"});
-    patched(&VideoRecord::uploading(VideoId::generate(), None, "a.mp4"), fields)
+    patched(&VideoRecord::uploading(VideoId::generate(), None, "a.mp4", jiff::Timestamp::now()), fields)
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -41,7 +41,7 @@ fn settings() -> ClusterSettings {
 }
 
 fn video_record(id: VideoId) -> VideoRecord {
-    patched(&VideoRecord::uploading(id, None, "a.mp4"), json!({"generation": GENERATION}))
+    patched(&VideoRecord::uploading(id, None, "a.mp4", jiff::Timestamp::now()), json!({"generation": GENERATION}))
 }
 
 async fn put_video_record(store: &Store, id: VideoId) {

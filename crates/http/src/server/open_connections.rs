@@ -99,7 +99,7 @@ impl OpenConnections {
         lock(&self.table).open.len()
     }
 
-    /// The time of the last refusal.
+    /// The time of the last refusal, on the clock of the system.
     pub fn refused_at(&self) -> Option<Timestamp> {
         lock(&self.table).refused_at
     }
@@ -132,7 +132,7 @@ impl OpenConnections {
 
     pub(super) fn record_refusal(&self) {
         metrics::counter!("http_connections_refused_total").increment(1);
-        lock(&self.table).refused_at = Some(triton_api::clock::now());
+        lock(&self.table).refused_at = Some(Timestamp::now());
     }
 
     pub(super) fn try_admit(&self, usage: &Arc<Usage>) -> Option<Admitted> {

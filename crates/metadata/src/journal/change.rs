@@ -2,6 +2,7 @@
 
 use std::{collections::HashSet, fmt};
 
+use jiff::Timestamp;
 use serde::Serialize;
 use triton_api::RecordKind;
 use triton_records::{NoticeEntry, NoticeRecord, OutboxRecord, RecordKey};
@@ -130,8 +131,8 @@ impl Change {
     }
 
     /// Adds the notices that the change causes. This takes at most one operation.
-    pub fn with_notices(self, notices: Vec<NoticeEntry>) -> Result<Self, JournalError> {
-        let Some((key, record)) = NoticeRecord::of(notices) else { return Ok(self) };
+    pub fn with_notices(self, notices: Vec<NoticeEntry>, now: Timestamp) -> Result<Self, JournalError> {
+        let Some((key, record)) = NoticeRecord::of(notices, now) else { return Ok(self) };
         self.put(key, Expect::Anything, &record)
     }
 

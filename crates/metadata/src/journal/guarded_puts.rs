@@ -104,11 +104,11 @@ impl Change {
 async fn complete_video(store: &Store, before: &VideoRecord, after: &mut VideoRecord) -> Result<(), StoreError> {
     let mut compared = before.clone();
     compared.access.users = without_removed(store, &before.access.users, &after.access.users).await?;
-    after.end_lost_grants(&compared);
+    after.end_lost_grants(&compared, store.now());
     if after.is_being_edited() || after.former_audience.is_some() {
         let former = store.collections_of(before).await?;
         let present = store.collections_of(after).await?;
-        after.follow_edit(before, (&former).into(), (&present).into());
+        after.follow_edit(before, (&former).into(), (&present).into(), store.now());
     }
     Ok(())
 }
@@ -121,7 +121,7 @@ async fn complete_collection(
     let mut compared = before.clone();
     compared.access.users = without_removed(store, &before.access.users, &after.access.users).await?;
     compared.editors.users = without_removed(store, &before.editors.users, &after.editors.users).await?;
-    after.end_lost_grants(&compared);
+    after.end_lost_grants(&compared, store.now());
     Ok(())
 }
 
@@ -148,7 +148,7 @@ async fn followers(
         let former = store.collections_of(&stored.value).await?;
         let present = former.with_changed(before.id, after);
         let mut video = stored.value.clone();
-        video.follow_edit(&stored.value, (&former).into(), (&present).into());
+        video.follow_edit(&stored.value, (&former).into(), (&present).into(), store.now());
         if video != stored.value {
             followers.push(Stored { value: video, revision: stored.revision });
         }
@@ -181,16 +181,16 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let store = Store::open(&dir.path().join("catalog.db"), Durability::Full).await.unwrap();
         let journal = SqliteJournal::new(store.clone());
-        let mut course = CollectionRecord::new(CollectionId::generate(), None);
+        let mut course = CollectionRecord::new(CollectionId::generate(), None, jiff::Timestamp::now());
         course.access.groups = vec!["7b".to_owned()];
         journal.commit(Change::new().create_collection(&course).unwrap()).await.unwrap();
         let class_waits = |video: &VideoRecord| {
             let mut admissions = audience::of_video(video, Some(&course).into());
-            admissions.find(|one| one.who == Principal::Group("7b")).unwrap().waits()
+            admissions.find(|one| one.who == Principal::Group("7b")).unwrap().waits(jiff::Timestamp::now())
         };
         let ids: Vec<VideoId> = (0..=CHANGE_OPS_MAX).map(|_| VideoId::generate()).collect();
         for id in &ids {
-            let mut video = VideoRecord::uploading(*id, None, "a.mp4");
+            let mut video = VideoRecord::uploading(*id, None, "a.mp4", jiff::Timestamp::now());
             video.visibility = Visibility::Private;
             video.collection = Some(course.id);
             let before = video.clone();
@@ -201,7 +201,7 @@ mod tests {
         }
 
         let before = store.collection(course.id).await.unwrap().unwrap();
-        let mut after = CollectionRecord::new(course.id, None);
+        let mut after = CollectionRecord::new(course.id, None, jiff::Timestamp::now());
         let change = Change::new().put_collection(&store, &journal, &before, &mut after).await.unwrap();
         journal.commit(change).await.unwrap();
 

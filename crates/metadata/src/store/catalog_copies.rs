@@ -11,8 +11,7 @@ use std::{
 use jiff::{SignedDuration, Timestamp, civil::DateTime, tz::TimeZone};
 use sqlx::{ConnectOptions as _, Connection as _, SqliteConnection, sqlite::SqliteConnectOptions};
 use tokio_util::sync::CancellationToken;
-use triton_api::clock;
-use triton_http::{background::BackgroundWork, error_chain};
+use triton_http::{Clock, background::BackgroundWork, error_chain};
 
 use super::{BUSY_TIMEOUT, During as _, StoreError, migrator};
 
@@ -50,16 +49,17 @@ pub struct CatalogCopies {
     dir: PathBuf,
     /// The wait before the next check.
     pause: Duration,
+    clock: Clock,
 }
 
 impl CatalogCopies {
     /// The copies of `catalog.db` are in `catalog-copies`, so that `rm catalog.db*` spares them.
-    pub fn beside(catalog: &Path) -> Self {
+    pub fn beside(catalog: &Path, clock: Clock) -> Self {
         let mut name = catalog.file_stem().unwrap_or_default().to_owned();
         name.push("-copies");
         // A new catalog is not worth a copy yet.
         let pause = if catalog.exists() { Duration::ZERO } else { CHECK_INTERVAL };
-        Self { catalog: catalog.to_owned(), dir: catalog.with_file_name(name), pause }
+        Self { catalog: catalog.to_owned(), dir: catalog.with_file_name(name), pause, clock }
     }
 
     /// Checks the catalog, and copies it if this version is about to change its schema.
@@ -79,7 +79,7 @@ impl CatalogCopies {
         {
             same = None;
         }
-        let copy = self.copy(UPGRADE, clock::now(), same).await?;
+        let copy = self.copy(UPGRADE, self.clock.now(), same).await?;
         tracing::info!(schema, copy = %copy.display(), "kept a copy of the catalog from before the upgrade");
         Ok(())
     }
@@ -97,7 +97,7 @@ impl CatalogCopies {
 
     /// Makes a daily copy although none is due.
     pub async fn copy_now(&self) -> Result<(), StoreError> {
-        self.copy(DAILY, clock::now(), None).await.map(drop)
+        self.copy(DAILY, self.clock.now(), None).await.map(drop)
     }
 
     async fn copy_if_due(&self, now: Timestamp) -> Result<(), StoreError> {
@@ -172,7 +172,7 @@ impl BackgroundWork for CatalogCopies {
 
     async fn work(&mut self, _: &CancellationToken) {
         self.pause = CHECK_INTERVAL;
-        if let Err(error) = self.copy_if_due(clock::now()).await {
+        if let Err(error) = self.copy_if_due(self.clock.now()).await {
             tracing::warn!(cause = error_chain(&error), "cannot make the daily copy; the next attempt is in an hour");
         }
     }
@@ -243,7 +243,8 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let catalog = dir.path().join("catalog.db");
         let journal = SqliteJournal::new(Store::open(&catalog, Durability::Full).await.unwrap());
-        let (copies, start) = (CatalogCopies::beside(&catalog), Timestamp::from_second(1_800_000_000).unwrap());
+        let (copies, start) =
+            (CatalogCopies::beside(&catalog, Clock::default()), Timestamp::from_second(1_800_000_000).unwrap());
         for half_days in 0..19 {
             let change = Change::new().put(RecordKey::worker("a"), Expect::Anything, &json!(half_days)).unwrap();
             journal.commit(change).await.unwrap();
@@ -263,7 +264,7 @@ mod tests {
         let options = SqliteConnectOptions::new().filename(&catalog).create_if_missing(true);
         let older = migrator().iter().take(3).cloned().collect();
         sqlx::migrate::Migrator::with_migrations(older).run(&mut options.connect().await.unwrap()).await.unwrap();
-        let copies = CatalogCopies::beside(&catalog);
+        let copies = CatalogCopies::beside(&catalog, Clock::default());
         copies.copy(UPGRADE, Timestamp::UNIX_EPOCH, None).await.unwrap();
         copies.before_start().await.unwrap();
         let kept = copies.list().unwrap();

@@ -2,7 +2,8 @@
 
 use std::{collections::HashSet, sync::Arc};
 
-use triton_api::{CollectionId, Generation, LinkId, clock};
+use jiff::Timestamp;
+use triton_api::{CollectionId, Generation, LinkId};
 use triton_records::{
     Availability, BroadcastRecord, VideoCollections, VideoRecord,
     audience::{self, Principal},
@@ -66,15 +67,13 @@ struct CachedLoan {
 
 impl MediaState {
     /// The people who may play it without a grant now.
-    pub fn audience(&self) -> MediaAudience {
-        let now = clock::now();
+    pub fn audience(&self, now: Timestamp) -> MediaAudience {
         let current = self.open.iter().filter(|(_, times)| times.contains(now));
         current.map(|(audience, _)| *audience).min().unwrap_or(MediaAudience::GrantOnly)
     }
 
     /// Returns true if guests with this link may play it now.
-    pub fn admits_link(&self, link: LinkId) -> bool {
-        let now = clock::now();
+    pub fn admits_link(&self, link: LinkId, now: Timestamp) -> bool {
         self.links.iter().any(|(id, times)| *id == link && times.contains(now))
     }
 

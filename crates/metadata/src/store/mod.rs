@@ -60,6 +60,7 @@ pub use upload_queries::UnfinishedUploads;
 pub use video_queries::{VideoListing, VideoPosition};
 pub use write_transaction::WriteTransaction;
 
+use triton_http::Clock;
 use triton_records::RecordKey;
 
 use crate::journal::Revision;
@@ -190,6 +191,7 @@ pub struct Store {
     readers: SqlitePool,
     writer: SqlitePool,
     feed: Feed,
+    clock: Clock,
 }
 
 /// The subscribers to applied changes.
@@ -281,9 +283,24 @@ impl Store {
         let (changes, _) = broadcast::channel(CHANGES_BUFFERED);
         let feed =
             Feed { changes, revision: watch::Sender::new(Revision::ZERO), caches: read_caches::ReadCaches::default() };
-        let store = Self { readers, writer, feed };
+        let store = Self { readers, writer, feed, clock: Clock::default() };
         store.feed.revision.send_replace(store.revision().await?);
         Ok(store)
+    }
+
+    /// Uses the clock of a service instead of its own. Call it before the store is cloned.
+    #[must_use]
+    pub fn with_clock(self, clock: Clock) -> Self {
+        Self { clock, ..self }
+    }
+
+    /// The clock for queries, and for the times in new records.
+    pub fn clock(&self) -> &Clock {
+        &self.clock
+    }
+
+    pub fn now(&self) -> Timestamp {
+        self.clock.now()
     }
 
     /// Closes all connections, so that the write-ahead log is merged into the database.

@@ -4,7 +4,7 @@ use std::{collections::HashMap, sync::LazyLock, time::Duration};
 
 use jiff::Timestamp;
 use sqlx::Row;
-use triton_api::{VideoId, clock};
+use triton_api::VideoId;
 use triton_records::{Ability, JobRecord, JobRules, Line, QueuePlace, VideoRecord};
 
 use super::{
@@ -57,7 +57,7 @@ impl Store {
 
     /// The priority number of the next job, or else of the latest one that runs.
     async fn served_priority(&self, line: Line) -> Result<i64, StoreError> {
-        if let Some((_, next)) = self.runnable_jobs(clock::now(), line.priorities(), &[], 1).await?.first() {
+        if let Some((_, next)) = self.runnable_jobs(self.now(), line.priorities(), &[], 1).await?.first() {
             return Ok(next.value.priority);
         }
         let query = sqlx::query(

@@ -7,7 +7,6 @@ use std::{
 };
 
 use sqlx::{QueryBuilder, Row, Sqlite};
-use triton_api::clock;
 use triton_records::RecordKey;
 
 use super::{During, Store, StoreError, WriteTransaction, revision_from, write_transaction::revision_stored};
@@ -61,7 +60,7 @@ pub(crate) struct Reload<'a> {
 /// Renames a copy of etcd's metadata that a newer version has changed. It must be closed. The file is not deleted,
 /// because it is the last copy if etcd has lost its data.
 pub(super) fn set_aside(copy: &Path) -> Result<(), StoreError> {
-    let kept = copy.with_extension(format!("db.{}", clock::now().as_second()));
+    let kept = copy.with_extension(format!("db.{}", jiff::Timestamp::now().as_second()));
     std::fs::rename(copy, &kept).map_err(|source| StoreError::SetAside { path: copy.display().to_string(), source })?;
     tracing::warn!(
         kept = %kept.display(),

@@ -1,6 +1,6 @@
 //! Finds work of many commits that has begun, and has not ended.
 
-use triton_api::{UserId, clock};
+use triton_api::UserId;
 use triton_records::{RecordKey, WorkKind, WorkMark};
 
 use super::{During, Store, StoreError};
@@ -19,7 +19,7 @@ impl Store {
             WorkKind::Import => self.get(&RecordKey::metadata_import()).await?,
             WorkKind::Restore => self.get(&RecordKey::restore()).await?,
         };
-        Ok(mark.map(|mark| mark.value).filter(|mark| mark.is_unfinished(kind, clock::now())))
+        Ok(mark.map(|mark| mark.value).filter(|mark| mark.is_unfinished(kind, self.now())))
     }
 
     /// Returns true during an import or a restore. They write some records before those to which they refer, so nothing may be

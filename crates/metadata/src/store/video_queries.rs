@@ -74,14 +74,14 @@ pub struct VideoListing {
 
 impl VideoListing {
     /// A query for all listed videos. `source` names the columns and the tables. `None` if no video can match.
-    pub(super) fn select(&self, source: &str) -> Option<QueryBuilder<Sqlite>> {
+    pub(super) fn select(&self, source: &str, now: Timestamp) -> Option<QueryBuilder<Sqlite>> {
         let mut query = QueryBuilder::new(format!("SELECT {source}"));
         query.push(if self.deleted { " WHERE v.state = " } else { " WHERE v.state <> " }).push_bind(DELETED);
         if self.deleted {
             // Only people who can restore a video may know that it was deleted.
-            self.viewer.restrict_to_managed(&mut query);
+            self.viewer.restrict_to_managed(&mut query, now);
         } else {
-            self.viewer.restrict(&mut query, Candidates::Many);
+            self.viewer.restrict(&mut query, Candidates::Many, now);
         }
         for (condition, time) in [
             (" AND v.created_ms < ", self.before),
@@ -208,7 +208,7 @@ impl Store {
         // The inner query finds the page, so that only its records are read.
         let source =
             format!("r.key, r.revision, r.value, place, id FROM (SELECT {column} AS place, v.id FROM videos v");
-        let Some(mut query) = listing.select(&source) else { return Ok(Vec::new()) };
+        let Some(mut query) = listing.select(&source, self.now()) else { return Ok(Vec::new()) };
         if self.reaches_few(listing).await? {
             listing.viewer.push_reachable(query.push(" AND v.row_id IN ("));
             query.push(")");
@@ -251,7 +251,9 @@ impl Store {
     async fn videos_by_title(&self, listing: &VideoListing) -> Result<Vec<(VideoRecord, VideoPosition)>, StoreError> {
         const OPERATION: &str = "listing videos by title";
         // One row with all titles is much faster than a row for each.
-        let Some(mut query) = listing.select("json_group_array(json_array(v.title_key, v.id)) FROM videos v") else {
+        let Some(mut query) =
+            listing.select("json_group_array(json_array(v.title_key, v.id)) FROM videos v", self.now())
+        else {
             return Ok(Vec::new());
         };
         let mut transaction = self.readers.begin().await.during(OPERATION)?;

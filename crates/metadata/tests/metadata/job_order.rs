@@ -50,13 +50,13 @@ impl Queue {
 
     async fn add(&self, owner: UserId, plan: &Plan, is_bulk: bool) -> VideoId {
         let id = VideoId::generate();
-        let uploading = VideoRecord::uploading(id, Some(owner), "a.mp4");
+        let uploading = VideoRecord::uploading(id, Some(owner), "a.mp4", Timestamp::now());
         let record = patched(&uploading, json!({"state": VideoState::Processing, "generation": FIRST}));
         self.journal
             .commit(Change::new().put_imported(RecordKey::video(id), Expect::Absent, &record).unwrap())
             .await
             .unwrap();
-        let mut jobs = JobRecord::of_plan(id, FIRST, plan);
+        let mut jobs = JobRecord::of_plan(id, FIRST, plan, Timestamp::now());
         self.store.queue_place(&record, Line::of(plan, is_bulk)).await.unwrap().assign(plan, &mut jobs);
         for batch in jobs.chunks(100) {
             let put = |change: Change, job: &JobRecord| {
@@ -156,7 +156,7 @@ async fn time_of_a_video_includes_the_work_before_it() {
 
 #[test]
 fn beginning_of_a_video_includes_four_chunks() {
-    let jobs = JobRecord::of_plan(VideoId::generate(), FIRST, &plan(600));
+    let jobs = JobRecord::of_plan(VideoId::generate(), FIRST, &plan(600), Timestamp::now());
     let beginning = jobs.iter().filter(|job| job.priority < JobRecord::BEGINNING_PRIORITY_END);
     assert_eq!(beginning.filter(|job| matches!(job.kind, JobKind::Chunk { .. })).count(), 4);
 }
@@ -241,8 +241,11 @@ async fn jobs_that_cannot_run_are_no_runnable_work() {
     let id = queue.upload(20).await;
     let now = Timestamp::now();
     let pause_end = now + SignedDuration::from_hours(1);
-    let mut jobs = vec![JobRecord::new(id, FIRST, JobKind::Extra { index: 0 }, JobRecord::EXTRA_PRIORITY)];
-    let planned = JobRecord::of_plan(id, FIRST, &plan(20)).into_iter().filter(|job| job.kind != JobKind::Finalize);
+    let mut jobs =
+        vec![JobRecord::new(id, FIRST, JobKind::Extra { index: 0 }, JobRecord::EXTRA_PRIORITY, Timestamp::now())];
+    let planned = JobRecord::of_plan(id, FIRST, &plan(20), Timestamp::now())
+        .into_iter()
+        .filter(|job| job.kind != JobKind::Finalize);
     jobs.extend(planned.map(|job| JobRecord { not_before: pause_end, ..job }));
     let put = |change: Change, job: &JobRecord| change.put(job.key(), Expect::Anything, job).unwrap();
     queue.journal.commit(jobs.iter().fold(Change::new(), put)).await.unwrap();

@@ -13,7 +13,7 @@ use triton_records::{JobKind, JobRecord, RecordKey, VideoRecord};
 use triton_testkit::patched;
 
 fn video(state: VideoState, generation: u32) -> VideoRecord {
-    let uploading = VideoRecord::uploading(VideoId::generate(), None, "a.mp4");
+    let uploading = VideoRecord::uploading(VideoId::generate(), None, "a.mp4", Timestamp::now());
     patched(&uploading, json!({"state": state, "generation": Generation::new(generation)}))
 }
 

@@ -1,7 +1,7 @@
 //! One reason why somebody may use a video or a collection.
 
 use jiff::Timestamp;
-use triton_api::{CollectionId, LinkId, UserId, clock};
+use triton_api::{CollectionId, LinkId, UserId};
 
 use super::Keepers;
 use crate::Availability;
@@ -134,8 +134,8 @@ impl<'a> Admission<'a> {
     }
 
     /// Returns true if its principal waits for a pending edit. Some of its people may have had another way to the video.
-    pub fn waits(&self) -> bool {
-        !self.kept_times().contains(clock::now())
+    pub fn waits(&self, now: Timestamp) -> bool {
+        !self.kept_times().contains(now)
     }
 }
 

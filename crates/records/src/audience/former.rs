@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use triton_api::{VideoId, clock};
+use triton_api::VideoId;
 
 use super::{
     Principal, Use,
@@ -62,9 +62,8 @@ impl VideoRecord {
     }
 
     /// Returns true if a principal waits for a right that it would have without the pending edit.
-    pub fn lets_viewers_wait(&self, within: Within<'_>) -> bool {
-        let now = clock::now();
-        let waits_for = |wanted| for_use(wanted, self, within).any(|one| one.waits() && one.is_in_time(now));
+    pub fn lets_viewers_wait(&self, within: Within<'_>, now: Timestamp) -> bool {
+        let waits_for = |wanted| for_use(wanted, self, within).any(|one| one.waits(now) && one.is_in_time(now));
         self.only_viewers().is_some() && [Use::Find, Use::Watch, Use::Download].into_iter().any(waits_for)
     }
 
@@ -79,8 +78,9 @@ impl VideoRecord {
     }
 
     /// Notes that an upload has ended. If it has failed, waiting viewers must not get the former file by that accident.
-    pub fn stop_expecting(&mut self, upload: VideoId, within: Within<'_>) {
-        let is_missed = self.file(upload).is_none() && self.replacement.is_none() && self.lets_viewers_wait(within);
+    pub fn stop_expecting(&mut self, upload: VideoId, within: Within<'_>, now: Timestamp) {
+        let is_missed =
+            self.file(upload).is_none() && self.replacement.is_none() && self.lets_viewers_wait(within, now);
         if let Some(uploads) = &mut self.expected_files {
             uploads.retain(|expected| *expected != upload);
         }
@@ -104,14 +104,19 @@ impl VideoRecord {
 
     /// Keeps those who have had their rights before and after a change, and forgets them when no edit is pending.
     /// `Change::put_video` and `Change::put_collection` call this. An edit that an older version has begun counts from now.
-    pub fn follow_edit(&mut self, before: &Self, former_collections: Within<'_>, collections: Within<'_>) {
+    pub fn follow_edit(
+        &mut self,
+        before: &Self,
+        former_collections: Within<'_>,
+        collections: Within<'_>,
+        now: Timestamp,
+    ) {
         // An older process knows nothing of the upload, and has ended the wait.
         if before.former_audience.is_none() && self.expected_files == before.expected_files {
             self.expected_files = None;
         }
         let known = self.former_audience.take().filter(|_| before.is_being_edited());
         if self.is_being_edited() {
-            let now = clock::now();
             let former = known.unwrap_or_else(|| FormerAudience::everybody(now));
             // The first step also catches a loss that an older process or a simultaneous change has not noted.
             let mut former = former.narrowed_to(before, former_collections, now);
@@ -237,7 +242,7 @@ mod tests {
 
     #[test]
     fn arrived_file_ends_the_wait_for_earlier_uploads_only() {
-        let mut video = VideoRecord::uploading(VideoId::generate(), None, "a.mp4");
+        let mut video = VideoRecord::uploading(VideoId::generate(), None, "a.mp4", Timestamp::now());
         let [abandoned, arrived, later] = [(); 3].map(|()| VideoId::generate());
         video.expected_files = Some(vec![abandoned, arrived, later]);
         let event = Event::Replaced(Original { upload: Some(arrived), ..video.original.clone() });

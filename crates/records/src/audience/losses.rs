@@ -1,7 +1,6 @@
 //! Compares the admissions before and after a change. A loss raises an access epoch, which ends earlier grants.
 
 use jiff::Timestamp;
-use triton_api::clock;
 
 use super::{Admission, Principal, Via, of_collection, of_video};
 use crate::{Availability, CollectionRecord, VideoRecord, Within};
@@ -10,8 +9,8 @@ impl VideoRecord {
     /// Ends earlier grants if somebody has lost a right since `before`. `Change::put_video` calls this.
     ///
     /// A loss within one loan leaves the other players alone. The grants of a loan that is gone end by themselves.
-    pub fn end_lost_grants(&mut self, before: &Self) {
-        let lost = losses(of_video(before, Within::default()), of_video(self, Within::default()), clock::now());
+    pub fn end_lost_grants(&mut self, before: &Self, now: Timestamp) {
+        let lost = losses(of_video(before, Within::default()), of_video(self, Within::default()), now);
         if lost.iter().any(|via| !matches!(via, Via::Loan(_))) {
             self.access.epoch += 1;
         }
@@ -23,8 +22,8 @@ impl VideoRecord {
 
 impl CollectionRecord {
     /// Like [`VideoRecord::end_lost_grants`], for all grants that have come through this collection.
-    pub fn end_lost_grants(&mut self, before: &Self) {
-        if !losses(of_collection(before), of_collection(self), clock::now()).is_empty() {
+    pub fn end_lost_grants(&mut self, before: &Self, now: Timestamp) {
+        if !losses(of_collection(before), of_collection(self), now).is_empty() {
             self.access.epoch += 1;
         }
     }
@@ -71,16 +70,17 @@ mod tests {
     type Edit<T> = (&'static str, fn(&mut T));
 
     fn in_hours(hours: i64) -> Option<Timestamp> {
-        clock::now().checked_add(SignedDuration::from_hours(hours)).ok()
+        Timestamp::now().checked_add(SignedDuration::from_hours(hours)).ok()
     }
 
     fn lesson() -> VideoRecord {
-        let mut video = VideoRecord::uploading(VideoId::generate(), Some(UserId::generate()), "a.mp4");
+        let mut video =
+            VideoRecord::uploading(VideoId::generate(), Some(UserId::generate()), "a.mp4", Timestamp::now());
         video.visibility = Visibility::Internal;
         video.access.groups = vec!["7b".to_owned()];
         video.collection = Some(CollectionId::generate());
         video.available_until = in_hours(10);
-        video.loans = vec![LoanRecord::new(CollectionId::generate(), None)];
+        video.loans = vec![LoanRecord::new(CollectionId::generate(), None, Timestamp::now())];
         let (link, sender) = (LinkId::generate(), Some(UserId::generate()));
         video.hand_in = Some(HandIn {
             link,
@@ -100,7 +100,7 @@ mod tests {
         let before = lesson();
         let mut after = before.clone();
         edit(&mut after);
-        after.end_lost_grants(&before);
+        after.end_lost_grants(&before, Timestamp::now());
         let of_loan = after.loans.first().is_some_and(|loan| loan.epoch != before.loans[0].epoch);
         (after.access.epoch != before.access.epoch, of_loan)
     }
@@ -128,7 +128,9 @@ mod tests {
             ("another group", |video| video.access.groups.push("7c".to_owned())),
             ("a start that has passed", |video| video.available_from = in_hours(-1)),
             ("a later end", |video| video.available_until = in_hours(20)),
-            ("another loan", |video| video.loans.push(LoanRecord::new(CollectionId::generate(), None))),
+            ("another loan", |video| {
+                video.loans.push(LoanRecord::new(CollectionId::generate(), None, Timestamp::now()));
+            }),
         ];
         for (name, edit) in edits {
             assert_eq!(raised_by(edit), (false, false), "{name}");
@@ -147,13 +149,13 @@ mod tests {
         before.loans[0].available_from = in_hours(5);
         let mut after = before.clone();
         after.available_from = in_hours(1);
-        after.end_lost_grants(&before);
+        after.end_lost_grants(&before, Timestamp::now());
         assert_ne!(after.loans[0].epoch, before.loans[0].epoch);
     }
 
     #[test]
     fn every_loss_ends_the_grants_of_a_collection() {
-        let mut before = CollectionRecord::new(CollectionId::generate(), Some(UserId::generate()));
+        let mut before = CollectionRecord::new(CollectionId::generate(), Some(UserId::generate()), Timestamp::now());
         before.access.groups = vec!["7b".to_owned()];
         before.editors.groups = vec!["staff".to_owned()];
         let edits: [Edit<CollectionRecord>; 4] = [
@@ -165,7 +167,7 @@ mod tests {
         for (name, edit) in edits {
             let mut after = before.clone();
             edit(&mut after);
-            after.end_lost_grants(&before);
+            after.end_lost_grants(&before, Timestamp::now());
             assert_eq!(after.access.epoch, before.access.epoch + 1, "{name}");
         }
     }

@@ -13,7 +13,8 @@ mod former;
 mod keepers;
 mod losses;
 
-use triton_api::{CollectionId, LinkId, clock, rest::video::Visibility};
+use jiff::Timestamp;
+use triton_api::{CollectionId, LinkId, rest::video::Visibility};
 
 pub use self::{
     admission::{Action, Admission, Principal, Use, Via},
@@ -76,15 +77,15 @@ pub fn of_viewers(video: &VideoRecord, collection: CollectionId) -> Option<Admis
 }
 
 /// Returns true if the guests of a link of the video, or of one of these collections, may watch it now.
-pub fn admits_guests(video: &VideoRecord, within: Within<'_>, link: LinkId) -> bool {
-    of_video(video, within).any(|one| one.who == Principal::Guests(link) && one.holds_at(clock::now()))
+pub fn admits_guests(video: &VideoRecord, within: Within<'_>, link: LinkId, now: Timestamp) -> bool {
+    of_video(video, within).any(|one| one.who == Principal::Guests(link) && one.holds_at(now))
 }
 
 /// Returns true if the guests of a link of the video, or of its home, may download it now.
-pub fn guests_download(video: &VideoRecord, home: Option<&CollectionRecord>, link: LinkId) -> bool {
+pub fn guests_download(video: &VideoRecord, home: Option<&CollectionRecord>, link: LinkId, now: Timestamp) -> bool {
     let mut admissions = for_use(Use::Download, video, home.into());
-    admits_guests(video, home.into(), link)
-        && admissions.any(|one| one.who == Principal::Guests(link) && one.holds_at(clock::now()))
+    admits_guests(video, home.into(), link, now)
+        && admissions.any(|one| one.who == Principal::Guests(link) && one.holds_at(now))
 }
 
 /// A loan lets the audience and the editors of the borrower watch. Its start does not bind the editors.

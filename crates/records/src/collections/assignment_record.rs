@@ -7,8 +7,9 @@ use std::{
     sync::Arc,
 };
 
+use jiff::Timestamp;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
-use triton_api::{LinkId, clock};
+use triton_api::LinkId;
 
 use crate::{CollectionRecord, LinkRecord};
 
@@ -69,8 +70,8 @@ impl CollectionRecord {
     }
 
     /// Returns true if the assignment is open, and the audience finds it in this collection.
-    pub fn shows_assignment(&self, link: &LinkRecord) -> bool {
-        link.is_listed && link.is_live(clock::now()) && self.takes_hand_ins()
+    pub fn shows_assignment(&self, link: &LinkRecord, now: Timestamp) -> bool {
+        link.is_listed && link.is_live(now) && self.takes_hand_ins(now)
     }
 
     /// The name of an assignment in notices and mails.

@@ -6,7 +6,7 @@
 use jiff::{Timestamp, civil::Date, tz::TimeZone};
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    CollectionId, UnknownFields, UserId, VideoId, clock, keeps_unknown_fields,
+    CollectionId, UnknownFields, UserId, VideoId, keeps_unknown_fields,
     rest::{collection::CollectionOrder, video::Visibility},
 };
 
@@ -67,7 +67,7 @@ keeps_unknown_fields!(CollectionRecord);
 
 impl CollectionRecord {
     /// A private collection without a title.
-    pub fn new(id: CollectionId, owner: Option<UserId>) -> Self {
+    pub fn new(id: CollectionId, owner: Option<UserId>, now: Timestamp) -> Self {
         Self {
             v: 1,
             id,
@@ -88,14 +88,14 @@ impl CollectionRecord {
             is_archived: false,
             delete_on: None,
             deletion_waits: false,
-            created_at: clock::now(),
+            created_at: now,
             rest: UnknownFields::new(),
         }
     }
 
     /// The collection with the saved videos of a person. Only its entries are stored.
-    pub fn saved_by(person: UserId) -> Self {
-        let new = Self::new(CollectionId::saved_by(person), Some(person));
+    pub fn saved_by(person: UserId, now: Timestamp) -> Self {
+        let new = Self::new(CollectionId::saved_by(person), Some(person), now);
         Self { title: "Saved".to_owned(), created_at: Timestamp::UNIX_EPOCH, ..new }
     }
 
@@ -116,8 +116,8 @@ impl CollectionRecord {
     }
 
     /// Returns true if its hand-in links may work.
-    pub fn takes_hand_ins(&self) -> bool {
-        !self.is_archived && !self.has_ended(clock::now())
+    pub fn takes_hand_ins(&self, now: Timestamp) -> bool {
+        !self.is_archived && !self.has_ended(now)
     }
 
     /// The person whose saved videos these are. `None` for other collections.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use triton_api::{CollectionId, PlatformId, UnknownFields, VideoId, clock};
+use triton_api::{CollectionId, PlatformId, UnknownFields, VideoId};
 
 use crate::{RecordKey, audience::Principal};
 
@@ -49,12 +49,12 @@ pub struct CourseRecord {
 }
 
 impl CourseRecord {
-    pub fn new(collection: CollectionId) -> Self {
+    pub fn new(collection: CollectionId, now: Timestamp) -> Self {
         Self {
             v: 1,
             collection,
             members_url: None,
-            checked_at: clock::now(),
+            checked_at: now,
             title: None,
             graded_videos: BTreeSet::new(),
             rest: UnknownFields::new(),
@@ -95,7 +95,7 @@ pub struct Enrolment {
 
 impl Enrolment {
     /// The enrolment that a launch makes now.
-    pub fn new(collection: CollectionId, platform: PlatformId, teaches: bool) -> Self {
+    pub fn new(collection: CollectionId, platform: PlatformId, teaches: bool, now: Timestamp) -> Self {
         Self {
             collection,
             platform,
@@ -103,7 +103,7 @@ impl Enrolment {
             administers: false,
             is_unlisted: teaches,
             may_assist: teaches,
-            since: clock::now(),
+            since: now,
             rest: UnknownFields::new(),
         }
     }

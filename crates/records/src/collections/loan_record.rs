@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use triton_api::{CollectionId, UnknownFields, UserId, clock};
+use triton_api::{CollectionId, UnknownFields, UserId};
 
 use crate::CollectionRecord;
 
@@ -29,8 +29,8 @@ pub struct LoanRecord {
 }
 
 impl LoanRecord {
-    pub fn new(collection: CollectionId, lender: Option<UserId>) -> Self {
-        let (created_at, epoch) = (clock::now(), rand::random());
+    pub fn new(collection: CollectionId, lender: Option<UserId>, now: Timestamp) -> Self {
+        let (created_at, epoch) = (now, rand::random());
         Self {
             collection,
             lender,

@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use triton_api::{Generation, UnknownFields, VideoId, clock, keeps_unknown_fields, rest::job::JobState};
+use triton_api::{Generation, UnknownFields, VideoId, keeps_unknown_fields, rest::job::JobState};
 use triton_media_plan::{EarlyPiece, EarlyTrack, Grid, Plan};
 
 use crate::{Encoding, JobKind, JobResult, RecordKey, Stills};
@@ -173,7 +173,7 @@ impl JobRecord {
     }
 
     /// A job in its initial state.
-    pub fn new(video_id: VideoId, generation: Generation, kind: JobKind, priority: i64) -> Self {
+    pub fn new(video_id: VideoId, generation: Generation, kind: JobKind, priority: i64, now: Timestamp) -> Self {
         Self {
             v: 1,
             video_id,
@@ -196,18 +196,18 @@ impl JobRecord {
             progress: 0.0,
             last_error: None,
             result: None,
-            created_at: clock::now(),
+            created_at: now,
             rest: UnknownFields::new(),
         }
     }
 
     /// The jobs of a plan in their initial state, before they get their [`QueuePlace`](super::QueuePlace).
-    pub fn of_plan(video_id: VideoId, generation: Generation, plan: &Plan) -> Vec<Self> {
-        let created_at = clock::now();
+    pub fn of_plan(video_id: VideoId, generation: Generation, plan: &Plan, now: Timestamp) -> Vec<Self> {
+        let created_at = now;
         let job = |kind, priority, cost_frames| Self {
             cost_frames,
             created_at,
-            ..Self::new(video_id, generation, kind, priority)
+            ..Self::new(video_id, generation, kind, priority, now)
         };
         // Among the beginnings of videos, all first chunks come before all second chunks, and so on.
         let chunks = plan.grid.chunks.iter().map(|chunk| Self {

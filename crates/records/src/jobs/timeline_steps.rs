@@ -21,7 +21,7 @@ pub(super) fn steps_of(rules: JobRules, jobs: &[JobRecord], now: Timestamp) -> V
         first_jobs.entry(job.state).or_insert(job);
     }
     for step in &mut steps {
-        step.waits_for = first_jobs.get(&step.state).and_then(|job| api_view::waits_for(job, jobs));
+        step.waits_for = first_jobs.get(&step.state).and_then(|job| api_view::waits_for(job, jobs, now));
     }
     steps
 }

@@ -16,7 +16,7 @@ fn at(second: i64) -> Timestamp {
 }
 
 fn waiting(kind: JobKind) -> JobRecord {
-    JobRecord { created_at: at(0), ..JobRecord::new(VideoId::generate(), FIRST, kind, 0) }
+    JobRecord::new(VideoId::generate(), FIRST, kind, 0, at(0))
 }
 
 fn done(kind: JobKind, machine: &str, start: i64, seconds: u64) -> JobRecord {
@@ -29,9 +29,9 @@ fn empty() -> TimelineRecord {
 }
 
 fn view(record: &TimelineRecord, jobs: &[JobRecord]) -> WorkTimeline {
-    let mut video = VideoRecord::uploading(VideoId::generate(), None, "a.mp4");
-    video.apply(Event::Planned(FIRST)).unwrap();
-    video.apply(Event::Leased(FIRST)).unwrap();
+    let mut video = VideoRecord::uploading(VideoId::generate(), None, "a.mp4", at(0));
+    video.apply(Event::Planned(FIRST), at(0)).unwrap();
+    video.apply(Event::Leased(FIRST), at(0)).unwrap();
     record.view(&video, jobs, at(100))
 }
 

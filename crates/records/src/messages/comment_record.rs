@@ -4,7 +4,7 @@ use std::ops::Not;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use triton_api::{CollectionId, CommentId, UnknownFields, UserId, VideoId, clock};
+use triton_api::{CollectionId, CommentId, UnknownFields, UserId, VideoId};
 
 use crate::{Media, RecordKey};
 
@@ -74,8 +74,7 @@ pub struct CommentRecord {
 
 impl CommentRecord {
     /// A comment that begins a thread, and that the whole discussion reads.
-    pub fn new(discussion: DiscussionId, author: UserId, text: String) -> Self {
-        let now = clock::now();
+    pub fn new(discussion: DiscussionId, author: UserId, text: String, now: Timestamp) -> Self {
         Self {
             v: 1,
             video_id: discussion.video_id,

@@ -5,7 +5,7 @@ use std::fmt;
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
-use triton_api::{CollectionId, CommentId, LinkId, UserId, VideoId, clock};
+use triton_api::{CollectionId, CommentId, LinkId, UserId, VideoId};
 use uuid::Uuid;
 
 use crate::{RecordKey, VideoRecord};
@@ -115,11 +115,11 @@ impl fmt::Display for Recipient<'_> {
 
 impl NoticeEntry {
     /// A notice that appears now.
-    pub fn new<'a>(kind: NoticeKind, to: impl IntoIterator<Item = Recipient<'a>>) -> Self {
+    pub fn new<'a>(kind: NoticeKind, to: impl IntoIterator<Item = Recipient<'a>>, now: Timestamp) -> Self {
         Self {
             kind,
             to: to.into_iter().map(|recipient| recipient.to_string()).collect(),
-            at: clock::now(),
+            at: now,
             by: None,
             videos: Vec::new(),
             collection: None,
@@ -141,10 +141,9 @@ impl NoticeEntry {
 
 impl NoticeRecord {
     /// The record with these notices, and its key. `None` if nobody would get one.
-    pub fn of(notices: Vec<NoticeEntry>) -> Option<(RecordKey, Self)> {
+    pub fn of(notices: Vec<NoticeEntry>, now: Timestamp) -> Option<(RecordKey, Self)> {
         let (mut entries, mut bytes) = (Vec::<NoticeEntry>::new(), 0);
-        for notice in notices.into_iter().filter(|notice| !notice.to.is_empty() && notice.at < clock::now() + AHEAD_MAX)
-        {
+        for notice in notices.into_iter().filter(|notice| !notice.to.is_empty() && notice.at < now + AHEAD_MAX) {
             if let Some(same) = entries.iter_mut().find(|entry| entry.can_absorb(&notice)) {
                 same.at = notice.at;
                 same.videos.extend(notice.videos);

@@ -2,7 +2,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
-use triton_api::{UnknownFields, clock};
+use triton_api::UnknownFields;
 use uuid::Uuid;
 
 use crate::RecordKey;
@@ -39,8 +39,7 @@ impl OutboxRecord {
     /// The receiver of the events of one change. It passes them on to the webhooks, so that their cause needs only one operation.
     pub const EVENTS: &str = "events";
 
-    pub fn new(receiver: &str, payload: serde_json::Value) -> Self {
-        let now = clock::now();
+    pub fn new(receiver: &str, payload: serde_json::Value, now: Timestamp) -> Self {
         Self {
             v: 1,
             id: Uuid::now_v7().simple().to_string(),

@@ -1,7 +1,8 @@
 //! The progress of a video that comes from a row of an imported table.
 
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use triton_api::{BlobHash, Language, clock, rest::video::Visibility};
+use triton_api::{BlobHash, Language, rest::video::Visibility};
 
 use crate::{VideoAccess, VideoRecord, record_key::digest};
 
@@ -68,21 +69,21 @@ impl ImportRecord {
     }
 
     /// Remembers the state after this change of the video.
-    pub fn leave(&mut self, before: &VideoRecord, after: &VideoRecord) {
+    pub fn leave(&mut self, before: &VideoRecord, after: &VideoRecord, now: Timestamp) {
         let mut committed = after.clone();
-        committed.end_lost_grants(before);
+        committed.end_lost_grants(before, now);
         self.left_as = Some(access_digest(&committed));
     }
 }
 
 impl VideoRecord {
     /// Returns true if nobody but an import has chosen its owner, its audience and its home.
-    pub fn is_left_to_import(&self) -> bool {
+    pub fn is_left_to_import(&self, now: Timestamp) -> bool {
         if let Some(import) = &self.import {
             return import.left_as == Some(access_digest(self));
         }
         let is_shared = !self.access.users.is_empty() || !self.access.groups.is_empty();
-        let has_guests = self.links.iter().any(|link| link.is_live(clock::now()));
+        let has_guests = self.links.iter().any(|link| link.is_live(now));
         let is_in_collection = self.collection.is_some() || !self.loans.is_empty();
         self.visibility == Visibility::Private && !is_shared && !has_guests && !is_in_collection
     }

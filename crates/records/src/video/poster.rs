@@ -54,11 +54,11 @@ mod tests {
         let address = |version: &str| Some(format!("/g/x/media/{}/poster.jpg?v={version}", video.id));
         let (automatic, chosen) = (address("3"), address("abc"));
         assert_eq!(shown(&video), (automatic, false), "a record of an older version has none");
-        video.apply(Event::PosterChosen(video.id, "abc".to_owned())).unwrap();
+        video.apply(Event::PosterChosen(video.id, "abc".to_owned()), jiff::Timestamp::now()).unwrap();
         assert_eq!(shown(&video), (chosen.clone(), true));
         video = triton_testkit::patched(&video, serde_json::json!({"published": {"poster": false}}));
         assert_eq!(shown(&video), (chosen, true), "no frame of the file could be decoded");
-        video.apply(Event::PosterReset).unwrap();
+        video.apply(Event::PosterReset, jiff::Timestamp::now()).unwrap();
         assert_eq!(shown(&video), (None, false));
     }
 

@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    BlobKey, CollectionId, Generation, LinkId, ProblemType, Refusal, UnknownFields, UserId, VideoId, clock,
+    BlobKey, CollectionId, Generation, LinkId, ProblemType, Refusal, UnknownFields, UserId, VideoId,
     keeps_unknown_fields,
     rest::{
         file_notice::FileNotice,
@@ -285,7 +285,7 @@ pub struct Published {
 
 impl VideoRecord {
     /// The record of a video that is being uploaded.
-    pub fn uploading(id: VideoId, owner: Option<UserId>, file_name: &str) -> Self {
+    pub fn uploading(id: VideoId, owner: Option<UserId>, file_name: &str, now: Timestamp) -> Self {
         let original = Original {
             len_bytes: 0,
             file_name: file_name.chars().take(255).collect(),
@@ -298,7 +298,7 @@ impl VideoRecord {
             media: Media::uploading(id, original),
             title: title_of_file(file_name).into_string(),
             visibility: Visibility::default(),
-            created_at: clock::now(),
+            created_at: now,
             replaces: None,
             access: VideoAccess { owner, ..VideoAccess::default() },
             downloads_off: false,
@@ -327,13 +327,13 @@ impl VideoRecord {
     }
 
     /// Returns true if only the people in charge of it may watch it now.
-    pub fn is_withheld(&self) -> bool {
-        !self.availability().contains(clock::now())
+    pub fn is_withheld(&self, now: Timestamp) -> bool {
+        !self.availability().contains(now)
     }
 
     /// Returns true if it has been released, and its start has come. It may have ended since.
-    pub fn has_started(&self) -> bool {
-        self.withheld_until().is_none_or(|until| until <= clock::now())
+    pub fn has_started(&self, now: Timestamp) -> bool {
+        self.withheld_until().is_none_or(|until| until <= now)
     }
 
     /// The time in which it is not withheld.
@@ -382,9 +382,9 @@ impl VideoRecord {
     }
 
     /// Changes its media. A refused event changes nothing.
-    pub fn apply(&mut self, event: Event<'_>) -> Result<(), Refusal> {
+    pub fn apply(&mut self, event: Event<'_>, now: Timestamp) -> Result<(), Refusal> {
         let expected_files = self.files_expected_after(&event);
-        self.media = self.media.clone().after(event, clock::now())?;
+        self.media = self.media.clone().after(event, now)?;
         self.expected_files = expected_files;
         Ok(())
     }

@@ -148,9 +148,9 @@ mod tests {
 
     #[test]
     fn original_has_all_its_parts() {
-        let mut video = VideoRecord::uploading(VideoId::generate(), None, "a.mp4");
+        let mut video = VideoRecord::uploading(VideoId::generate(), None, "a.mp4", jiff::Timestamp::now());
         for (len_bytes, parts) in [(1, 1), (PART_BYTES, 1), (2 * PART_BYTES + 1, 3)] {
-            video.apply(crate::Event::Received(len_bytes)).unwrap();
+            video.apply(crate::Event::Received(len_bytes), jiff::Timestamp::now()).unwrap();
             let expected: Vec<BlobKey> = (0..parts).map(|part| VideoRecord::original_part(video.id, part)).collect();
             assert_eq!(original(&video, &video.original).blobs().collect::<Vec<_>>(), expected);
         }

@@ -71,7 +71,7 @@ impl Media {
     }
 
     /// The first job of the reading, while the video accepts its results.
-    pub(super) fn slides_job(&self) -> Option<JobRecord> {
+    pub(super) fn slides_job(&self, now: Timestamp) -> Option<JobRecord> {
         let slides = self.slides.as_ref().filter(|slides| self.is_reading_slides(slides.generation, slides.run))?;
         let kind = JobKind::Slides(Piece { run: slides.run, index: 0, start_ms: 0, end_ms: None });
         Some(JobRecord::new(
@@ -79,6 +79,7 @@ impl Media {
             self.generation,
             kind,
             JobRecord::SLIDES_PRIORITY + i64::from(slides.is_requested),
+            now,
         ))
     }
 

@@ -93,24 +93,24 @@ impl Media {
     }
 
     /// Returns true if the video may have no use for some jobs that it needed `before`.
-    pub fn has_left_jobs(&self, before: &Self) -> bool {
+    pub fn has_left_jobs(&self, before: &Self, now: Timestamp) -> bool {
         let has_left_run =
             before.open_transcription().is_some_and(|one| !self.is_transcribing(self.generation, one.run));
-        let has_left_slides = before.slides_job().is_some_and(|job| !self.needs(&job));
+        let has_left_slides = before.slides_job(now).is_some_and(|job| !self.needs(&job));
         let has_left_early = before.early_generation().is_some() && self.early_generation().is_none();
         let has_left_generation = self.generation != before.generation || self.state == VideoState::Failed;
         has_left_run || has_left_slides || has_left_early || has_left_generation
     }
 
     /// The first jobs of a transcription and a reading of slides that have begun since `before`. Commit them with the record.
-    pub fn new_jobs(&self, before: &Self) -> Vec<JobRecord> {
-        self.speech_job().into_iter().chain(self.slides_job()).filter(|job| !before.needs(job)).collect()
+    pub fn new_jobs(&self, before: &Self, now: Timestamp) -> Vec<JobRecord> {
+        self.speech_job(now).into_iter().chain(self.slides_job(now)).filter(|job| !before.needs(job)).collect()
     }
 
-    fn speech_job(&self) -> Option<JobRecord> {
+    fn speech_job(&self, now: Timestamp) -> Option<JobRecord> {
         let transcription = self.open_transcription().filter(|_| self.state == VideoState::Ready)?;
         let piece = Piece { run: transcription.run, index: 0, start_ms: 0, end_ms: None };
-        Some(JobRecord::new(self.id, self.generation, JobKind::Speech(piece), transcription.priority(piece)))
+        Some(JobRecord::new(self.id, self.generation, JobKind::Speech(piece), transcription.priority(piece), now))
     }
 
     /// Returns true if viewers may get the beginning of this generation. Cuts and replacements take over in one step, and an

@@ -34,6 +34,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use thiserror::Error;
 use tokio::time::timeout;
 use triton_api::BlobKey;
+use triton_http::Clock;
 use triton_s3::{ConnectError, S3Address, S3Error, S3Prefix, StorageClass};
 
 pub use self::bucket_folders::{Folder, Listed};
@@ -50,6 +51,7 @@ const JSON_BYTES_MAX: u64 = 1024 * 1024;
 pub struct Bucket {
     shared: Arc<Shared>,
     originals_class: Option<StorageClass>,
+    clock: Clock,
 }
 
 #[derive(Debug)]
@@ -96,6 +98,12 @@ pub struct Note<T> {
 }
 
 impl Bucket {
+    /// Measures the time for retries with the clock of a service.
+    #[must_use]
+    pub fn with_clock(self, clock: Clock) -> Self {
+        Self { clock, ..self }
+    }
+
     /// The bucket and the prefix.
     pub fn address(&self) -> &S3Address {
         self.shared.s3.address()

@@ -5,7 +5,7 @@ use std::{sync::atomic::Ordering, time::Duration};
 use bytes::Bytes;
 use object_store::{Attribute, Attributes, PutMode, PutOptions, path::Path};
 use tokio::time::{Instant, sleep};
-use triton_api::{BlobKey, clock, rest::storage::BlobReceipt};
+use triton_api::{BlobKey, rest::storage::BlobReceipt};
 use triton_http::background::jittered;
 use triton_s3::S3Error;
 
@@ -73,7 +73,7 @@ impl Bucket {
                 timeouts += 1;
                 timeouts == 1 && self.look(&Folder::Blobs.path(key)).await.is_ok()
             } else {
-                let now = clock::instant();
+                let now = self.clock.instant();
                 cause.is_transient() && now - *failed_at.get_or_insert(now) < RETRY_TIME
             };
             if !may_succeed {

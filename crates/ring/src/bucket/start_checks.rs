@@ -8,6 +8,7 @@ use std::sync::{
 use bytes::Bytes;
 use futures_util::TryStreamExt as _;
 use object_store::{Attributes, GetOptions, ObjectStoreExt as _, PutMode, path::Path};
+use triton_http::Clock;
 use triton_s3::{BACKUP_MARKER, S3Address, S3Prefix, S3Settings, STORAGE_MARKER};
 use uuid::Uuid;
 
@@ -68,7 +69,7 @@ impl Bucket {
             is_fenced: AtomicBool::new(false),
             has_failed_write: AtomicBool::new(false),
         };
-        Self { shared: Arc::new(shared), originals_class: None }
+        Self { shared: Arc::new(shared), originals_class: None, clock: Clock::default() }
     }
 
     async fn put_probe(&self, path: &Path) -> Result<(), BucketError> {

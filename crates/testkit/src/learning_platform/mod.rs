@@ -11,7 +11,7 @@ mod tool_registration;
 
 use std::{
     collections::{BTreeMap, HashMap, HashSet},
-    sync::{Arc, Mutex, MutexGuard},
+    sync::{Arc, Mutex, MutexGuard, OnceLock},
 };
 
 use axum::{
@@ -20,6 +20,7 @@ use axum::{
     http::{HeaderMap, Method, StatusCode, Uri},
     response::{IntoResponse as _, Response},
 };
+use jiff::Timestamp;
 use reqwest::{Client, Url, redirect::Policy};
 use serde_json::{Value, json};
 use tokio::{net::TcpListener, task::JoinHandle};
@@ -98,6 +99,11 @@ impl LearningPlatform {
         Self::start_as(other.shared.dialect, Some(other.shared.issuer.clone())).await
     }
 
+    /// Reads the time from this function instead of the system, for a test that moves the clock of a service.
+    pub fn follow(&self, clock: impl Fn() -> Timestamp + Send + Sync + 'static) {
+        assert!(self.shared.clock.set(Box::new(clock)).is_ok(), "the platform has a clock already");
+    }
+
     async fn start_as(dialect: Dialect, issuer: Option<String>) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let port = listener.local_addr().unwrap().port();
@@ -109,6 +115,7 @@ impl LearningPlatform {
             client_id: format!("{}{port}", dialect.choose("Kq3xTz8vLw", "100000000")),
             http: Client::builder().no_proxy().redirect(Policy::none()).build().unwrap(),
             books: Mutex::new(Books { keys: vec![SigningKey::generate()], ..Books::default() }),
+            clock: OnceLock::new(),
         });
         let router = Router::new().fallback(answer).with_state(Arc::clone(&shared));
         Self { shared, server: tokio::spawn(async { axum::serve(listener, router).await.unwrap() }) }
@@ -167,6 +174,7 @@ struct Shared {
     client_id: String,
     http: Client,
     books: Mutex<Books>,
+    clock: OnceLock<Box<dyn Fn() -> Timestamp + Send + Sync>>,
 }
 
 /// Everything that changes.
@@ -203,6 +211,11 @@ struct Tool {
 }
 
 impl Shared {
+    /// The time in seconds.
+    fn now(&self) -> i64 {
+        self.clock.get().map_or_else(Timestamp::now, |clock| clock()).as_second()
+    }
+
     fn books(&self) -> MutexGuard<'_, Books> {
         self.books.lock().unwrap()
     }
@@ -217,7 +230,7 @@ impl Shared {
         let claims = rsa_tokens::verify(token, &keys)?;
         let (issued, end) = (claims["iat"].as_i64().unwrap_or(0), claims["exp"].as_i64().unwrap_or(0));
         require(
-            issued <= now() && now() < end && end - issued <= 3600,
+            issued <= self.now() && self.now() < end && end - issued <= 3600,
             "`iat` and `exp` span now, and an hour at most",
         )?;
         require(claims["iss"] == self.client_id, "`iss` is the client id")?;
@@ -290,10 +303,6 @@ async fn route(shared: &Shared, method: &Method, request: &Incoming) -> Result<R
         ("POST", Some(rest)) => platform_gradebook::accept_score(shared, rest, request),
         _ => Err(Complaint(StatusCode::NOT_FOUND, "the address exists")),
     }
-}
-
-fn now() -> i64 {
-    triton_api::clock::now().as_second()
 }
 
 /// Returns true for this text, or for a list that contains it.

@@ -4,7 +4,7 @@ use reqwest::{Client, Response};
 use serde_json::{Value, json};
 
 use super::{
-    Dialect, LearningPlatform, MEMBERS_SCOPE, Shared, Tool, contains, decode_form, encode_form, now,
+    Dialect, LearningPlatform, MEMBERS_SCOPE, Shared, Tool, contains, decode_form, encode_form,
     platform_services::{line_item_urls, members_url},
     text,
 };
@@ -204,7 +204,7 @@ fn launch_claims(shared: &Shared, tool: &Tool, visit: &Visit, nonce: &str) -> Va
     let (dialect, Visit { subject, course, .. }) = (shared.dialect, visit);
     let mut claims = json!({
         "iss": shared.issuer, "aud": shared.client_id, "sub": subject, "nonce": nonce,
-        "iat": now(), "exp": now() + dialect.choose(60, 3600),
+        "iat": shared.now(), "exp": shared.now() + dialect.choose(60, 3600),
     });
     let mut roles = vec![visit.role.uri()];
     if dialect == Dialect::Canvas {

@@ -7,8 +7,8 @@ use axum::{
 use serde_json::json;
 
 use super::{
-    Complaint, CourseRole, Dialect, Incoming, LearningPlatform, MEMBERS_SCOPE, Shared, contains, decode_form, now,
-    require, text,
+    Complaint, CourseRole, Dialect, Incoming, LearningPlatform, MEMBERS_SCOPE, Shared, contains, decode_form, require,
+    text,
 };
 
 const MEMBERS_TYPE: &str = "application/vnd.ims.lti-nrps.v2.membershipcontainer+json";
@@ -98,7 +98,7 @@ pub(super) async fn issue_token(shared: &Shared, request: &Incoming) -> Result<R
     let token = uuid::Uuid::new_v4().to_string();
     let answer =
         json!({"access_token": token, "token_type": "Bearer", "expires_in": TOKEN_SECONDS, "scope": form["scope"]});
-    books.access_tokens.insert(token, AccessToken { scopes, ends_at_second: now() + TOKEN_SECONDS });
+    books.access_tokens.insert(token, AccessToken { scopes, ends_at_second: shared.now() + TOKEN_SECONDS });
     Ok(([("content-type", shared.dialect.choose("text/html", "application/json"))], answer.to_string()).into_response())
 }
 
@@ -138,7 +138,7 @@ pub(super) fn list_members(shared: &Shared, path: &str, request: &Incoming) -> R
 
 pub(super) fn authorize(shared: &Shared, request: &Incoming, scope: &str) -> Result<(), Complaint> {
     let books = shared.books();
-    let token = books.access_tokens.get(request.bearer()).filter(|token| now() < token.ends_at_second);
+    let token = books.access_tokens.get(request.bearer()).filter(|token| shared.now() < token.ends_at_second);
     let is_allowed = token.is_some_and(|token| token.scopes.iter().any(|granted| granted == scope));
     is_allowed.then_some(()).ok_or(Complaint(StatusCode::UNAUTHORIZED, "the bearer is a current token with the scope"))
 }

@@ -2,7 +2,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 use triton_api::{
-    UserId, clock,
+    UserId,
     rest::video::{VideoState, Visibility},
 };
 use triton_records::{
@@ -17,19 +17,26 @@ const DELETION_WARNINGS: [SignedDuration; 2] =
     [SignedDuration::from_hours(30 * 24), SignedDuration::from_hours(3 * 24)];
 
 /// The notices of a change of a video. `by` is the person who has edited it.
-pub(crate) fn of_video(before: Option<&VideoRecord>, after: &VideoRecord, by: Option<UserId>) -> Vec<NoticeEntry> {
+pub(crate) fn of_video(
+    before: Option<&VideoRecord>,
+    after: &VideoRecord,
+    by: Option<UserId>,
+    now: Timestamp,
+) -> Vec<NoticeEntry> {
     if after.replaces.is_some()
         || before.is_some_and(|before| before.deleted_at.is_some() || before.is_being_restored())
     {
         return Vec::new();
     }
-    let (now, reached) = (clock::now(), before.map(reach).unwrap_or_default());
-    let about = |kind, to: Option<Recipient<'_>>| NoticeEntry { videos: vec![after.id], ..NoticeEntry::new(kind, to) };
+    let reached = before.map(|before| reach(before, now)).unwrap_or_default();
+    let about =
+        |kind, to: Option<Recipient<'_>>| NoticeEntry { videos: vec![after.id], ..NoticeEntry::new(kind, to, now) };
     let mut notices: Vec<NoticeEntry> = Vec::new();
     // A library that moves in is no news to its audience.
-    let is_moving_in =
-        after.import.is_some() && after.is_left_to_import() && before.is_some_and(|before| before.published.is_none());
-    let audiences = if is_moving_in { Vec::new() } else { reach(after) };
+    let is_moving_in = after.import.is_some()
+        && after.is_left_to_import(now)
+        && before.is_some_and(|before| before.published.is_none());
+    let audiences = if is_moving_in { Vec::new() } else { reach(after, now) };
     for (recipient, start) in audiences {
         if reached.iter().any(|(known, former)| *known == recipient && (*former <= now || *former == start)) {
             continue;
@@ -52,23 +59,23 @@ pub(crate) fn of_video(before: Option<&VideoRecord>, after: &VideoRecord, by: Op
     }
     if began(|video| video.state == VideoState::Failed) {
         let to = Recipient::owner_of(after).into_iter().chain(after.watching_sender().map(Recipient::Person));
-        notices.push(NoticeEntry { videos: vec![after.id], ..NoticeEntry::new(NoticeKind::Failed, to) });
+        notices.push(NoticeEntry { videos: vec![after.id], ..NoticeEntry::new(NoticeKind::Failed, to, now) });
     }
     notices
 }
 
 /// The audiences that can play a video, each with the time from which they can.
-fn reach(video: &VideoRecord) -> Vec<(Recipient<'_>, Timestamp)> {
+fn reach(video: &VideoRecord, now: Timestamp) -> Vec<(Recipient<'_>, Timestamp)> {
     let plays = video.published.is_some() || video.is_on_air();
     if !plays
         || video.awaits_release()
         || video.deleted_at.is_some()
-        || video.available_until.is_some_and(|end| end <= clock::now())
+        || video.available_until.is_some_and(|end| end <= now)
     {
         return Vec::new();
     }
     let start = |one: Admission<'_>| one.times().from.unwrap_or(Timestamp::UNIX_EPOCH);
-    let admissions = audience::for_use(Use::Find, video, Within::default()).filter(|one| !one.waits());
+    let admissions = audience::for_use(Use::Find, video, Within::default()).filter(|one| !one.waits(now));
     admissions.filter_map(|one| Some((recipient(video.visibility, one.who)?, start(one)))).collect()
 }
 
@@ -87,6 +94,7 @@ pub(crate) fn of_collection(
     before: &CollectionRecord,
     after: &CollectionRecord,
     by: Option<UserId>,
+    now: Timestamp,
 ) -> Vec<NoticeEntry> {
     fn members(collection: &CollectionRecord) -> Vec<Recipient<'_>> {
         let member = |who| match who {
@@ -96,12 +104,13 @@ pub(crate) fn of_collection(
         };
         audience::of_collection(collection).filter_map(|one| member(one.who)).collect()
     }
-    let (now, collection, former) = (clock::now(), Some(after.id), members(before));
+    let collection = Some(after.id);
+    let former = members(before);
     let added = members(after).into_iter().filter(|member| !former.contains(member));
-    let mut notices = vec![NoticeEntry { by, collection, ..NoticeEntry::new(NoticeKind::Shared, added) }];
+    let mut notices = vec![NoticeEntry { by, collection, ..NoticeEntry::new(NoticeKind::Shared, added, now) }];
     let mut warn = |kind, to, deadline: Timestamp, ahead: SignedDuration| {
         let at = (deadline - ahead).max(now);
-        notices.push(NoticeEntry { at, collection, deadline: Some(deadline), ..NoticeEntry::new(kind, [to]) });
+        notices.push(NoticeEntry { at, collection, deadline: Some(deadline), ..NoticeEntry::new(kind, [to], now) });
     };
     if let Some(due_at) = after.due_at.filter(|due_at| after.due_at != before.due_at && *due_at > now) {
         warn(NoticeKind::Due, Recipient::Audience(after.id), due_at, DUE_WARNING);
@@ -115,8 +124,12 @@ pub(crate) fn of_collection(
 }
 
 /// The notices of a new or changed assignment. `before` still has its former state.
-pub(crate) fn of_assignment(before: &CollectionRecord, link: &LinkRecord, by: Option<UserId>) -> Vec<NoticeEntry> {
-    let now = clock::now();
+pub(crate) fn of_assignment(
+    before: &CollectionRecord,
+    link: &LinkRecord,
+    by: Option<UserId>,
+    now: Timestamp,
+) -> Vec<NoticeEntry> {
     let is_announced = |link: &LinkRecord| link.is_listed && link.is_live(now);
     let former = before.assignment(link.id).filter(|former| is_announced(former));
     if !is_announced(link) || former.is_some_and(|former| former.expires_at == link.expires_at) {
@@ -125,7 +138,7 @@ pub(crate) fn of_assignment(before: &CollectionRecord, link: &LinkRecord, by: Op
     let about = |kind| NoticeEntry {
         collection: Some(before.id),
         assignment: Some(link.id),
-        ..NoticeEntry::new(kind, [Recipient::Audience(before.id)])
+        ..NoticeEntry::new(kind, [Recipient::Audience(before.id)], now)
     };
     let is_new = former.is_none();
     let mut notices = Vec::from_iter(is_new.then(|| NoticeEntry { by, ..about(NoticeKind::Assignment) }));

@@ -7,7 +7,7 @@ pub(crate) mod subscriptions;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use triton_api::{
-    WebhookId, clock,
+    WebhookId,
     rest::{transcription::TranscriptionState, video::VideoState},
 };
 use triton_metadata::journal::{Change, JournalError};
@@ -55,8 +55,8 @@ pub(crate) async fn announce(
     before: Option<&VideoRecord>,
     after: Option<&VideoRecord>,
 ) -> Result<Change, JournalError> {
-    let notices = after.map(|after| causes::of_video(before, after, None)).unwrap_or_default();
-    add_to(app, change.with_notices(notices)?, of_video(app, before, after)).await
+    let notices = after.map(|after| causes::of_video(before, after, None, app.now())).unwrap_or_default();
+    add_to(app, change.with_notices(notices, app.now())?, of_video(app, before, after)).await
 }
 
 /// Adds events to the change that causes them. This takes one operation, and none if nobody has subscribed.
@@ -65,13 +65,13 @@ pub(crate) async fn add_to(app: &App, change: Change, events: Vec<Event>) -> Res
     for Event { name, data } in events {
         let to = subscriptions::subscribers(app, name).await.map_err(JournalError::Unavailable)?;
         if !to.is_empty() {
-            addressed.push(Addressed { to, body: json!({"type": name, "timestamp": clock::now(), "data": data}) });
+            addressed.push(Addressed { to, body: json!({"type": name, "timestamp": app.now(), "data": data}) });
         }
     }
     if addressed.is_empty() {
         Ok(change)
     } else {
-        change.with_message(&OutboxRecord::new(OutboxRecord::EVENTS, json!(addressed)))
+        change.with_message(&OutboxRecord::new(OutboxRecord::EVENTS, json!(addressed), app.now()))
     }
 }
 

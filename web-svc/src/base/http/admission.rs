@@ -20,12 +20,9 @@ use tokio::{
     task::{spawn_blocking, yield_now},
     time::{Instant, sleep_until, timeout},
 };
-use triton_api::{
-    clock,
-    rest::{statistics::route::is_player_report, video::route::MEDIA_PREFIX},
-};
+use triton_api::rest::{statistics::route::is_player_report, video::route::MEDIA_PREFIX};
 use triton_http::{
-    ApiError,
+    ApiError, Clock,
     server::{
         health_routes::is_for_monitoring,
         open_connections::{FewConnectionsLeft, OpenConnections},
@@ -84,13 +81,13 @@ impl Admission {
         if shortage.is_none() && gate.admit() {
             return Ok(());
         }
-        gate.refused_at = Some(clock::now());
+        gate.refused_at = Some(Timestamp::now());
         metrics::counter!("triton_viewers_refused_total").increment(1);
         Err(busy())
     }
 
     /// Measures the load for ever, and tells operators about refusals.
-    pub(crate) async fn watch(self, connections: OpenConnections, membership: Membership) {
+    pub(crate) async fn watch(self, connections: OpenConnections, membership: Membership, clock: Clock) {
         // An alert sees an increase only if the counter has existed before.
         metrics::counter!("triton_viewers_refused_total").increment(0);
         metrics::counter!("http_connections_refused_total").increment(0);
@@ -105,7 +102,7 @@ impl Admission {
             let refused_at = gate.refused_at.max(connections.refused_at());
             if let Some(at) = refused_at.filter(|at| at.duration_since(reported_at) >= REPORT_PAUSE) {
                 tracing::warn!(connections = count, delay = ?gate.mean_delay, "the service is full, and newcomers have to wait");
-                membership.set_overloaded_at(at);
+                membership.set_overloaded_at(clock.now());
                 reported_at = at;
             }
         }

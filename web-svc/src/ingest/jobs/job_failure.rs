@@ -6,12 +6,9 @@
 use std::time::Duration;
 
 use jiff::SignedDuration;
-use triton_api::{
-    clock,
-    rest::{
-        job::JobState,
-        video::{FailureCause, VideoState},
-    },
+use triton_api::rest::{
+    job::JobState,
+    video::{FailureCause, VideoState},
 };
 use triton_http::{background::jittered, error_chain};
 use triton_media::{PipelineError, Plan};
@@ -81,7 +78,7 @@ async fn retry(app: &App, leased: &Leased, failures: u32, pause: Duration, last_
             job.lease = None;
             job.failures = failures;
             job.progress = 0.0;
-            job.not_before = clock::now() + pause;
+            job.not_before = app.now() + pause;
             job.last_error = Some(last_error.to_owned());
         })
         .await
@@ -106,7 +103,7 @@ async fn fail_video(app: &App, leased: &Leased, error: &WorkError) -> Result<(),
     let (cause, reason) = explain(error);
     let video = app.store.video(leased.job.video_id).await?.ok_or(WorkError::Gone)?;
     let mut failed = video.value.clone();
-    failed.apply(Event::Failed(leased.job.generation, cause, reason.clone()))?;
+    failed.apply(Event::Failed(leased.job.generation, cause, reason.clone()), app.now())?;
     let (commit, change) = Commit::prepare::<WorkError>(app, video, failed).await?;
     // If a crash prevents the deletion of the jobs, no worker leases this one again.
     leased
@@ -131,7 +128,7 @@ async fn begin_again(app: &App, leased: &Leased, plan: &Plan, error: &PipelineEr
     if video.value.state == VideoState::Ready {
         return skip(app, leased, &error.to_string()).await;
     }
-    generation::begin::<WorkError>(app, &video.value, plan, clock::now(), leased.job.is_bulk(), |_| Ok(())).await?;
+    generation::begin::<WorkError>(app, &video.value, plan, app.now(), leased.job.is_bulk(), |_| Ok(())).await?;
     tracing::info!(%error, "the video is encoded again with another plan");
     Ok(())
 }

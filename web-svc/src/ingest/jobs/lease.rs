@@ -13,7 +13,7 @@ use jiff::{SignedDuration, Timestamp};
 use tokio::sync::{Mutex, watch};
 use tokio_util::sync::CancellationToken;
 use triton_api::{
-    UnknownFields, clock,
+    UnknownFields,
     rest::{job::JobState, video::VideoState},
 };
 use triton_metadata::journal::{Change, Expect, JournalError, Revision};
@@ -51,7 +51,7 @@ pub(super) async fn lease_next(
     priorities: Range<i64>,
     abilities: &[Ability],
 ) -> Result<Option<Arc<Leased>>, WorkError> {
-    let (now, worker) = (clock::now(), &*app.process_id);
+    let (now, worker) = (app.now(), &*app.process_id);
     for (key, stored) in app.store.runnable_jobs(now, priorities, abilities, CANDIDATES).await? {
         let mut job = stored.value;
         job.leases += 1;
@@ -59,13 +59,12 @@ pub(super) async fn lease_next(
         job.progress = 0.0;
         let rest = UnknownFields::new();
         job.lease = Some(Lease { worker: worker.to_owned(), token: job.leases, expires_at: expiry(now), rest });
-        job.attempt =
-            Some(Attempt { token: job.leases, machine: app.membership.own_machine(), began_at: clock::now() });
+        job.attempt = Some(Attempt { token: job.leases, machine: app.membership.own_machine(), began_at: app.now() });
         let mut change = Change::new().put(key.clone(), Expect::At(stored.revision), &job)?;
         let Some(video) = app.store.video(job.video_id).await? else { continue };
         if video.value.state == VideoState::Queued {
             let mut record = video.value.clone();
-            record.apply(Event::Leased(job.generation))?;
+            record.apply(Event::Leased(job.generation), app.now())?;
             change = change.put_video(&app.store, &video, &mut record).await?;
         }
         match app.journal.commit(change).await {
@@ -101,7 +100,7 @@ impl Leased {
                 .write(app, Change::new(), |job| {
                     job.progress = progress;
                     if let Some(lease) = &mut job.lease {
-                        lease.expires_at = expiry(clock::now());
+                        lease.expires_at = expiry(app.now());
                     }
                 })
                 .await;

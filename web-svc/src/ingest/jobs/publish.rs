@@ -5,7 +5,6 @@
 //! generation in one commit, and copies the chapters and notices of the plan into the video's record. A trash record
 //! lists the blobs of the replaced generation for the janitor.
 
-use triton_api::clock;
 use triton_media::{Growth, Plan, Presentation, VideoRendition};
 use triton_metadata::{
     journal::{Change, Expect},
@@ -47,10 +46,10 @@ async fn try_publish_beginning(app: &App, leased: &Leased) -> Result<(), WorkErr
             && let Some(output) = GenerationOutput::of(app, id, generation).await?.filter(GenerationOutput::can_begin)
         {
             let before = video.published.as_ref();
-            let now = output.growing(before.and_then(|before| before.growing_since).unwrap_or_else(clock::now));
+            let now = output.growing(before.and_then(|before| before.growing_since).unwrap_or_else(|| app.now()));
             let other_files = |of: &Published| (of.poster, of.storyboard, of.captions.clone(), of.notices.clone());
             if !now.renditions.is_empty() && before.map(other_files) != Some(other_files(&now)) {
-                video.apply(Event::Grown(now))?;
+                video.apply(Event::Grown(now), app.now())?;
             }
         }
         Ok(video)
@@ -84,13 +83,13 @@ pub(super) async fn publish(app: &App, leased: &Leased, plan: &Plan) -> Result<(
     let (mut after, keep) = (video.value.clone(), plan.kept_times());
     let changes_times = !keep.is_empty() || after.playing_version().has_gaps();
     let captions = if changes_times { move_captions(app, &after, &keep).await? } else { Vec::new() };
-    after.apply(Event::Encoded(published, keep, captions))?;
+    after.apply(Event::Encoded(published, keep, captions), app.now())?;
     if after.file_id() != video.value.file_id() {
         transcription::queue_for_upload(app, &mut after, !plan.audio.is_empty())?;
     }
     // Otherwise the captions of an import would come before its other videos, and beside those of new uploads.
     if leased.job.is_bulk() && after.open_transcription().is_some_and(|one| one.occasion == Occasion::Upload) {
-        after.apply(Event::TranscriptionRequested(Occasion::Background, None))?;
+        after.apply(Event::TranscriptionRequested(Occasion::Background, None), app.now())?;
     }
     slides::queue(app, &mut after, plan)?;
     if after.is_edited() && !stills_job::is_stored(app, leased, SourceNote::FILE).await? {
@@ -119,7 +118,7 @@ pub(super) async fn publish_extra(app: &App, leased: &Leased) -> Result<(), Work
             let track = TrackRecord::video(position, rendition);
             change = change.put(RecordKey::track(id, generation, position), Expect::Anything, &track)?;
         }
-        video.apply(Event::Extended(generation, presentation.renditions()))?;
+        video.apply(Event::Extended(generation, presentation.renditions()), app.now())?;
         change = change.put_video(&app.store, &before, &mut video).await?;
     }
     leased.finish(app, change, None).await

@@ -63,7 +63,7 @@ async fn jobs(State(app): State<App>, Query(query): Query<JobQuery>) -> Result<J
     let full = rows.len() == usize::try_from(PAGE).unwrap_or(usize::MAX);
     let next_cursor = rows.last().filter(|_| full).map(|(_, job)| job.value.id());
     let items = rows.iter().filter_map(|(_, job)| {
-        let job = api_view::job(&job.value, siblings.get(&(job.value.video_id, job.value.generation))?);
+        let job = api_view::job(&job.value, siblings.get(&(job.value.video_id, job.value.generation))?, app.now());
         Some(Job { video_title: titles.get(&job.video_id).cloned(), ..job })
     });
     Ok(Json(Page { items: items.collect(), next_cursor }))

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use tracing::Instrument as _;
-use triton_api::clock;
 use triton_http::monitoring::trace::Operation;
 use triton_media::PipelineError;
 use triton_metadata::journal::Change;
@@ -71,7 +70,7 @@ async fn note_success(app: &App, job: &JobRecord) {
         timelines::note_end(app, job).await;
     } else if job.kind.rules().yields {
         timelines::note(&app.store, &*app.journal, job.video_id, job.generation, &|record| {
-            record.add_finished(job, clock::now());
+            record.add_finished(job, app.now());
         })
         .await;
     }

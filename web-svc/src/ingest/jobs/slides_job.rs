@@ -135,14 +135,14 @@ async fn finish(app: &App, leased: &Leased, piece: Piece, findings: Findings) ->
     slides.deck = findings.deck.or(slides.deck);
     slides.has_gap |= findings.has_gap;
     slides.is_complete = slides.deck.is_some() && next_ms.is_none();
-    after.apply(Event::SlidesRead(slides))?;
+    after.apply(Event::SlidesRead(slides), app.now())?;
     let (commit, mut change) = Box::pin(Commit::prepare::<WorkError>(app, video, after)).await?;
     if let Some(start_ms) = next_ms {
         let kind = JobKind::Slides(Piece { index: piece.index + 1, start_ms, ..piece });
         // Jobs with the same priority run in the order of this time, so one video is finished before the next begins.
         let next = JobRecord {
             created_at: job.created_at,
-            ..JobRecord::new(job.video_id, job.generation, kind, job.priority)
+            ..JobRecord::new(job.video_id, job.generation, kind, job.priority, app.now())
         };
         change = change.put(next.key(), Expect::Anything, &next)?;
     }

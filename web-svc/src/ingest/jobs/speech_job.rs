@@ -140,7 +140,7 @@ impl SpeechJob<'_> {
         let running = TranscriptionRecord { state: TranscriptionState::Running, language, ..transcription.clone() };
         if running != transcription {
             let mut after = video.value.clone();
-            after.apply(Event::Transcribed(job.generation, running, None))?;
+            after.apply(Event::Transcribed(job.generation, running, None), self.app.now())?;
             change = change.put_video(&self.app.store, &video, &mut after).await?;
         }
         let piece = Piece { end_ms: Some(end_ms), ..self.piece };
@@ -150,7 +150,13 @@ impl SpeechJob<'_> {
     fn next_job(self, start_ms: u64, transcription: &TranscriptionRecord) -> JobRecord {
         let (job, next) =
             (&self.leased.job, Piece { index: self.piece.index + 1, start_ms, end_ms: None, ..self.piece });
-        let next = JobRecord::new(job.video_id, job.generation, JobKind::Speech(next), transcription.priority(next));
+        let next = JobRecord::new(
+            job.video_id,
+            job.generation,
+            JobKind::Speech(next),
+            transcription.priority(next),
+            self.app.now(),
+        );
         // Jobs with the same priority run in the order of this time, so one video is finished before the next begins.
         JobRecord { created_at: job.created_at, ..next }
     }
@@ -224,7 +230,7 @@ impl SpeechJob<'_> {
         next: Option<JobRecord>,
     ) -> Result<(), WorkError> {
         let mut after = video.value.clone();
-        after.apply(result)?;
+        after.apply(result, self.app.now())?;
         let (commit, mut change) = Box::pin(Commit::prepare::<WorkError>(self.app, video, after)).await?;
         if let Some(next) = next {
             change = change.put(next.key(), Expect::Anything, &next)?;

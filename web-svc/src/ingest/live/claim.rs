@@ -110,11 +110,11 @@ pub(super) async fn begin(
         None => Change::new(),
     };
     let (stream_id, process) = (stream.map(|stream| stream.value.id), app.process_id.to_string());
-    video.apply(Event::Broadcast(BroadcastEvent::Began { stream: stream_id, is_over_http, process }))?;
+    video.apply(Event::Broadcast(BroadcastEvent::Began { stream: stream_id, is_over_http, process }), app.now())?;
     let has_captions = live_captions.unwrap_or(stream.is_some_and(|stream| stream.value.live_captions));
     // During an upgrade, a broadcast without captions is better than none.
     let has_captions = has_captions && app.membership.require(Feature::LiveCaptions).is_ok();
-    video.apply(Event::Broadcast(BroadcastEvent::Captioned(has_captions)))?;
+    video.apply(Event::Broadcast(BroadcastEvent::Captioned(has_captions)), app.now())?;
     video.recorded_at = Some(video.created_at);
     let change = Box::pin(events::announce(app, change, None, Some(&video))).await?;
     app.journal.commit(change.create_video(&video)?).await?;

@@ -5,7 +5,7 @@ use std::{collections::HashMap, time::Duration};
 use jiff::{SignedDuration, Timestamp};
 use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
-use triton_api::{ProblemType, VideoId, clock};
+use triton_api::{ProblemType, VideoId};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Change, Expect},
@@ -51,7 +51,7 @@ pub(super) async fn end(app: &App, id: VideoId, reason: EndReason) -> Result<Vid
     if let Some(stream) = video.arriving().filter(would_return).and_then(|one| one.stream) {
         let close = |stream: &mut StreamRecord| {
             if stream.video == Some(id) {
-                stream.close(clock::now());
+                stream.close(app.now());
             }
         };
         streams::rewrite(app, stream, close).await?;
@@ -64,7 +64,7 @@ pub(super) async fn check_not_closed(app: &App, stream: &Stored<StreamRecord>) -
     let Some(last_attempt) = stream.value.sender_stopped_at else { return Ok(()) };
     let video = if let Some(id) = stream.value.video { app.store.video(id).await? } else { None };
     let video = video.as_ref().map(|video| &video.value);
-    let now = clock::now();
+    let now = app.now();
     if stream.value.closed_until(video, now).is_none() {
         return Ok(());
     }
@@ -131,16 +131,16 @@ impl Silences {
         }
         let is_storing = report::is_storing(app, id, broadcast).await?;
         let Some(last) = last.filter(|last| last.slices == slices && !is_storing) else {
-            return Ok(Progress { run, slices, since: (Instant::now(), clock::now()) });
+            return Ok(Progress { run, slices, since: (Instant::now(), self.app.now()) });
         };
-        let silence = Duration::try_from(clock::now().duration_since(last.since.1)).unwrap_or_default();
+        let silence = Duration::try_from(self.app.now().duration_since(last.since.1)).unwrap_or_default();
         let is_silent = |time| silence >= time && last.since.0.elapsed() >= Duration::from_secs(3);
         if broadcast.end.is_none() && video.deleted_at.is_some() {
             end(app, id, EndReason::Ended).await?;
         } else if broadcast.end.is_none() && is_silent(SILENCE_MAX) {
             end(app, id, EndReason::SenderLeft).await?;
         } else if let Some((_, ended_at)) = broadcast.end {
-            let has_had_time = clock::now().duration_since(ended_at).unsigned_abs() >= CLOSE_WAIT;
+            let has_had_time = self.app.now().duration_since(ended_at).unsigned_abs() >= CLOSE_WAIT;
             if !app.membership.is_live(&broadcast.process) || (has_had_time && is_silent(CLOSE_WAIT)) {
                 close_run(app, id, broadcast).await?;
             }

@@ -10,7 +10,7 @@ use tokio::{
     time::{sleep, timeout},
 };
 use tokio_util::sync::CancellationToken;
-use triton_api::{RecordKind, VideoId, clock, rest::editing::TimeRange};
+use triton_api::{RecordKind, VideoId, rest::editing::TimeRange};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_media::{
     Demuxer,
@@ -49,7 +49,7 @@ pub(crate) struct Finisher {
 
 impl Finisher {
     pub(crate) fn new(app: App) -> Self {
-        Self { changes: app.store.subscribe(), expiry_due: clock::now() + EXPIRY_INTERVAL / 60, app }
+        Self { changes: app.store.subscribe(), expiry_due: app.now() + EXPIRY_INTERVAL / 60, app }
     }
 
     async fn round(&mut self) -> Result<(), ApiError> {
@@ -61,12 +61,12 @@ impl Finisher {
                 tracing::warn!(video.id = %video.id, ?error, "cannot finish a broadcast; the next round tries again");
             }
         }
-        if self.expiry_due <= clock::now() {
-            self.expiry_due = clock::now() + EXPIRY_INTERVAL;
+        if self.expiry_due <= app.now() {
+            self.expiry_due = app.now() + EXPIRY_INTERVAL;
             for id in app.store.videos_with_live_generation().await? {
                 let video = find(app, id).await?.value;
                 let end = video.shown_broadcast().and_then(|broadcast| broadcast.end);
-                if end.is_some_and(|(_, at)| at + LIVE_GENERATION_KEPT < clock::now()) && !video.plays_broadcast() {
+                if end.is_some_and(|(_, at)| at + LIVE_GENERATION_KEPT < app.now()) && !video.plays_broadcast() {
                     commit(app, id, BroadcastEvent::Expired).await?;
                 }
             }
@@ -108,9 +108,9 @@ async fn finish(app: &App, video: &VideoRecord, broadcast: &BroadcastRecord) -> 
     let gaps = gaps.ok();
     edit(app, video.id, async |Stored { mut value, .. }| {
         if let Some(gaps) = gaps.clone() {
-            value.apply(Event::Broadcast(BroadcastEvent::Measured(gaps)))?;
+            value.apply(Event::Broadcast(BroadcastEvent::Measured(gaps)), app.now())?;
         }
-        value.apply(Event::Broadcast(BroadcastEvent::Joined { len_bytes, file_name: file_name.clone() }))?;
+        value.apply(Event::Broadcast(BroadcastEvent::Joined { len_bytes, file_name: file_name.clone() }), app.now())?;
         if value.transcription.is_none() {
             transcription::queue_for_upload(app, &mut value, true)?;
         }

@@ -6,10 +6,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::FutureExt as _;
+use jiff::Timestamp;
 use tokio::time::{Instant, sleep, timeout};
 use triton_accounts::Identity;
 use triton_api::{
-    ProblemType, Refusal, VideoId, clock,
+    ProblemType, Refusal, VideoId,
     rest::{live::NewBroadcast, video::Visibility},
 };
 use triton_http::ApiError;
@@ -49,7 +50,7 @@ pub(crate) async fn begin(app: &App, caller: &Identity, new: NewBroadcast) -> Re
             "A launch from a learning platform goes live only in its course.",
         ));
     }
-    let mut video = VideoRecord::uploading(VideoId::generate(), caller.user_id(), "");
+    let mut video = VideoRecord::uploading(VideoId::generate(), caller.user_id(), "", app.now());
     let stream = if let Some(id) = new.stream { Some(streams::find_managed(app, caller, id).await?) } else { None };
     if let Some(stream) = &stream {
         stream.value.describe(&mut video);
@@ -90,7 +91,7 @@ pub(crate) async fn put_slice(app: &App, permit: &Permit<Manage>, number: u32, s
     {
         return Err(ApiError::new(ProblemType::Unprocessable, format!("Slice {before} is missing. Send it first.")));
     }
-    if u64::from(number) > age(broadcast).as_secs() * SLICES_PER_SECOND + SLICES_AT_ONCE {
+    if u64::from(number) > age(broadcast, app.now()).as_secs() * SLICES_PER_SECOND + SLICES_AT_ONCE {
         let detail = format!("A broadcast has at most {SLICES_PER_SECOND} slices per second. Send larger ones.");
         return Err(ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(1));
     }
@@ -150,7 +151,7 @@ async fn follow(app: App, video: VideoRecord, slot: Slot) {
                     run.count_slice(
                         len_bytes,
                         std::mem::replace(&mut last, Instant::now()).elapsed(),
-                        age(&run.broadcast),
+                        age(&run.broadcast, app.now()),
                     );
                 }
                 (Ok(None), Some(Stop::End(_))) => return,
@@ -165,6 +166,6 @@ async fn follow(app: App, video: VideoRecord, slot: Slot) {
     .await;
 }
 
-fn age(broadcast: &BroadcastRecord) -> Duration {
-    clock::now().duration_since(broadcast.started_at).try_into().unwrap_or_default()
+fn age(broadcast: &BroadcastRecord, now: Timestamp) -> Duration {
+    now.duration_since(broadcast.started_at).try_into().unwrap_or_default()
 }

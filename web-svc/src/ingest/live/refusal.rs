@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use jiff::SignedDuration;
 use tokio::time::timeout;
-use triton_api::{ProblemType, StreamId, clock, rest::stream::SenderRefusal};
+use triton_api::{ProblemType, StreamId, rest::stream::SenderRefusal};
 use triton_http::ApiError;
 use triton_media::live::UnsupportedCodec;
 use triton_rtmp::Publisher;
@@ -58,7 +58,7 @@ impl Refused {
         tracing::info!(error = ?self.error, "refused the sender of a broadcast");
         let is_explained = self.error.kind() != ProblemType::Internal;
         let message = if is_explained { self.error.detail() } else { "The server has failed. Try again." };
-        let refusal = SenderRefusal { kind: self.kind, message: message.to_owned(), at: clock::now() };
+        let refusal = SenderRefusal { kind: self.kind, message: message.to_owned(), at: app.now() };
         if let Ok(Err(error)) = timeout(COMMIT_WAIT_MAX, keep(app, publisher.key(), &refusal)).await {
             tracing::warn!(?error, "cannot keep the reason of a refusal");
         }

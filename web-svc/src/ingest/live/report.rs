@@ -8,7 +8,7 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 use triton_api::{
-    UserId, VideoId, clock,
+    UserId, VideoId,
     rest::live::{LiveReason, LiveStatus},
 };
 use triton_http::ApiError;
@@ -115,7 +115,7 @@ async fn commit(app: &App) -> Result<(), ApiError> {
     let viewers: u32 = videos.values().map(|report| report.viewers).sum();
     metrics::gauge!("triton_live_viewers").set(viewers);
     if !videos.is_empty() {
-        let record = ReportRecord { v: 1, expires_at: clock::now() + KEPT_FOR, videos };
+        let record = ReportRecord { v: 1, expires_at: app.now() + KEPT_FOR, videos };
         app.journal
             .commit(Change::new().put(RecordKey::live_report(&app.process_id), Expect::Anything, &record)?)
             .await?;
@@ -132,7 +132,7 @@ async fn own_report(app: &App, id: VideoId) -> Report {
 async fn reports(app: &App, id: VideoId) -> Result<Vec<(Report, bool)>, StoreError> {
     let (mut all, own) = (vec![(own_report(app, id).await, true)], RecordKey::live_report(&app.process_id));
     for (key, mut record) in app.store.list::<ReportRecord>(RecordKey::LIVE_REPORTS_PREFIX, 1000).await? {
-        let is_recent = key != own && record.value.expires_at - KEPT_FOR + AGE_MAX > clock::now();
+        let is_recent = key != own && record.value.expires_at - KEPT_FOR + AGE_MAX > app.now();
         all.extend(record.value.videos.remove(&id).map(|report| (report, is_recent)));
     }
     Ok(all)

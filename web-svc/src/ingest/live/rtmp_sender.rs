@@ -94,7 +94,14 @@ async fn claim_run(
             continued
         }
         _ => {
-            claim::begin(app, VideoRecord::uploading(VideoId::generate(), None, ""), Some(&stream), false, None).await?
+            claim::begin(
+                app,
+                VideoRecord::uploading(VideoId::generate(), None, "", app.now()),
+                Some(&stream),
+                false,
+                None,
+            )
+            .await?
         }
     };
     Ok((video, slot, stream.value.key_hash))

@@ -4,10 +4,7 @@ use std::{ops::Range, path::Path, time::Duration};
 
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
-use triton_api::{
-    clock,
-    rest::transcription::{SpeechState, SpeechStatus},
-};
+use triton_api::rest::transcription::{SpeechState, SpeechStatus};
 use triton_http::{
     background::{BackgroundWork, jittered},
     process_memory,
@@ -221,7 +218,7 @@ impl BackgroundWork for Preparer {
             // This cannot fail, because `self` has a sender.
             self.speech.supply.subscribe().wait_for(|supply| !matches!(supply, Supply::Ready(..))).await.ok();
         } else {
-            clock::sleep(self.pause).await;
+            self.store.clock().sleep(self.pause).await;
         }
     }
 

@@ -23,7 +23,7 @@ pub(super) async fn begin(
     } else {
         site::default_visibility(&app.store).await?
     };
-    let mut record = VideoRecord::uploading(id, owner, file_name);
+    let mut record = VideoRecord::uploading(id, owner, file_name, app.now());
     (record.visibility, record.replaces) = (visibility, replaces);
     record.receiving_process = Some(app.process_id.to_string());
     let change = Change::new().create_video(&record)?;

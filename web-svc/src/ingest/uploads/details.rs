@@ -126,7 +126,7 @@ impl Details {
         let Some(id) = self.collection else { return Ok(()) };
         match find_collection(app, id).await?.map(|found| found.value) {
             Some(home) if may_upload_into(caller, &home) => Ok(entries::check_room(app, &home, 1).await??),
-            Some(home) if may_collection(caller, Action::Watch, &home) => {
+            Some(home) if may_collection(caller, Action::Watch, &home, app.now()) => {
                 let detail = "Only the owner of the collection, its editors and administrators may upload into it.";
                 Err(UploadError::Refused(ProblemType::Forbidden, detail.to_owned()))
             }
@@ -156,7 +156,7 @@ impl Details {
     }
 
     /// Copies the details into the video's record.
-    pub(super) fn apply(&self, record: &mut VideoRecord) -> Result<(), Refusal> {
+    pub(super) fn apply(&self, record: &mut VideoRecord, now: Timestamp) -> Result<(), Refusal> {
         if let Some(title) = self.title.clone() {
             record.title = title.into_string();
         }
@@ -170,6 +170,6 @@ impl Details {
         record.is_released = self.is_draft.then_some(false);
         record.is_bulk = self.is_bulk;
         record.set_replaced(self.replaces, self.watch_again);
-        record.apply(Event::Described(self.description.clone().unwrap_or_default()))
+        record.apply(Event::Described(self.description.clone().unwrap_or_default()), now)
     }
 }

@@ -68,7 +68,7 @@ async fn without_ended(app: &App, mut video: VideoRecord) -> Result<VideoRecord,
         // A recovery turns an unfinished upload into a video of its own.
         if app.store.video(upload).await?.is_none_or(|placeholder| placeholder.value.replaces.is_none()) {
             let collections = app.store.collections_of(&video).await?;
-            video.stop_expecting(upload, (&collections).into());
+            video.stop_expecting(upload, (&collections).into(), app.now());
         }
     }
     Ok(video)

@@ -1,7 +1,7 @@
 //! Finishes an upload: probes the file and queues its transcode. Also removes failed uploads.
 
 use tokio_util::sync::CancellationToken;
-use triton_api::{Generation, VideoId, clock, rest::video::VideoState};
+use triton_api::{Generation, VideoId, rest::video::VideoState};
 use triton_media::recording_time;
 use triton_metadata::journal::{Change, Expect};
 use triton_records::{Event, RecordKey, TrashRecord, VideoRecord};
@@ -23,7 +23,7 @@ pub(super) async fn queue(
     len_bytes: u64,
     details: Option<&Details>,
 ) -> Result<VideoRecord, UploadError> {
-    let received_at = clock::now();
+    let received_at = app.now();
     let source = app.sources.open(video.id, len_bytes);
     let cancel = CancellationToken::new();
     let _cancel_on_drop = cancel.clone().drop_guard();
@@ -37,10 +37,10 @@ pub(super) async fn queue(
     let recorded_at = recording_time(info.recorded_at, &video.original.file_name);
     let plan = Box::pin(planner.plan(info, source.source(), &cancel)).await?;
     let complete = |record: &mut VideoRecord| {
-        record.apply(Event::Received(len_bytes))?;
+        record.apply(Event::Received(len_bytes), app.now())?;
         record.receiving_process = None;
         if let Some(details) = details {
-            details.apply(record)?;
+            details.apply(record, app.now())?;
         }
         record.is_bulk = false;
         record.recorded_at = record.recorded_at.or(recorded_at);
@@ -80,7 +80,7 @@ pub(super) async fn try_discard(app: &App, id: VideoId, mut parts: u64) -> Resul
         }
     }
     if parts > 0 {
-        let trash = TrashRecord::of_original(id, parts, clock::now());
+        let trash = TrashRecord::of_original(id, parts, app.now());
         change = change.put(RecordKey::trash(id, trash.generation), expected_trash, &trash)?;
     }
     app.journal.commit(change).await?;

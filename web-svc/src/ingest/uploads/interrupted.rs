@@ -6,7 +6,7 @@ use std::{collections::HashMap, time::Duration};
 use futures_util::FutureExt as _;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
-use triton_api::{Generation, VideoId, clock, rest::video::VideoState};
+use triton_api::{Generation, VideoId, rest::video::VideoState};
 use triton_http::background::BackgroundWork;
 use triton_metadata::{
     journal::{Change, Expect},
@@ -64,7 +64,7 @@ pub(crate) struct AbandonedUploads(HashMap<VideoId, Instant>);
 impl AbandonedUploads {
     /// Deletes the uploads whose process is gone, because the rest will never arrive. Only the leader calls this.
     pub(crate) async fn delete(&mut self, app: &App) -> Result<(), StoreError> {
-        let now = clock::instant();
+        let now = app.clock().instant();
         let mut remaining = HashMap::new();
         for video in app.store.videos_in_state(VideoState::Uploading, UPLOADS_MAX).await? {
             let Some(process) = &video.value.receiving_process else { continue };

@@ -47,7 +47,7 @@ impl OwnUpload {
         id: VideoId,
     ) -> Result<Option<Permit<Own>>, StoreError> {
         let form = app.store.video(id).await?.filter(|video| video.value.receiving_process.is_some());
-        Ok(form.and_then(|form| Permit::of_owner(caller, &form.value).ok()))
+        Ok(form.and_then(|form| Permit::of_owner(caller, &form.value, app.now()).ok()))
     }
 
     /// The upload, which is also the id of its video.

@@ -8,7 +8,7 @@
 use futures_util::TryFutureExt as _;
 use triton_accounts::Identity;
 use triton_api::{
-    ProblemType, Refusal, VideoId, clock,
+    ProblemType, Refusal, VideoId,
     rest::{feature::Feature, video::VideoState},
 };
 use triton_http::ApiError;
@@ -64,13 +64,13 @@ pub(crate) async fn take_upload(
         let before = check(app, &sender(app, upload).await?, id).await?;
         let mut after = before.value.clone();
         let file = Original { len_bytes, upload: Some(upload.id), watch_again, ..upload.original.clone() };
-        after.apply(Event::Replaced(file))?;
-        let timeline = lifecycle::timelines::of_upload(app, upload, after.next_generation(), clock::now());
+        after.apply(Event::Replaced(file), app.now())?;
+        let timeline = lifecycle::timelines::of_upload(app, upload, after.next_generation(), app.now());
         let (commit, change) = Commit::prepare::<UploadError>(app, before, after).await?;
         let change = change.put(RecordKey::timeline(id), Expect::Anything, &timeline)?;
         let mut change = change.delete(key, Expect::At(placeholder.revision));
         if let Some(Stored { value, revision }) = app.store.get::<UploadRecord>(&RecordKey::upload(upload.id)).await? {
-            let expires_at = clock::now() + FINISHED_RECORD_TTL;
+            let expires_at = app.now() + FINISHED_RECORD_TTL;
             let finished = UploadRecord { state: UploadState::Finished, expires_at, ..value };
             change = change.put(RecordKey::upload(upload.id), Expect::At(revision), &finished)?;
         }
@@ -87,7 +87,7 @@ pub(crate) async fn cancel(
     event: Event<'_>,
 ) -> Result<Stored<VideoRecord>, ApiError> {
     // A refused event must not end them.
-    find(app, permit.id()).await?.value.apply(event.clone())?;
+    find(app, permit.id()).await?.value.apply(event.clone(), app.now())?;
     let mut uploads = app.store.videos_in_state(VideoState::Uploading, u32::MAX).await?;
     uploads.retain(|upload| upload.value.replaces == Some(permit.id()));
     for Stored { value: upload, .. } in uploads {

@@ -1,7 +1,7 @@
 //! Checks and encodes the stored file of a failed video again.
 
 use tracing::Instrument as _;
-use triton_api::{ProblemType, VideoId, clock, rest::video::VideoState};
+use triton_api::{ProblemType, VideoId, rest::video::VideoState};
 use triton_http::ApiError;
 use triton_records::{Event, VideoRecord};
 
@@ -36,7 +36,7 @@ async fn retry_now(app: App, id: VideoId) -> Result<VideoRecord, ApiError> {
     if record.cuts.is_some() || record.replacement.is_some() {
         return lifecycle::apply_to(&app, id, Event::Retried).await;
     }
-    let since = clock::now();
+    let since = app.now();
     // Encode everything, because the failure may have come from copying the source's video track.
     let plan = generation::plan(&app, &record).await??.without_passthrough();
     generation::begin(&app, &record, &plan, since, false, |_| Ok(())).await

@@ -1,12 +1,9 @@
 //! Gives names to the people who can watch a video or a collection.
 
 use triton_accounts::{Action, Admitted, Identity, Lent, Watchable, may_collection, who_can_watch};
-use triton_api::{
-    clock,
-    rest::{
-        account::Role,
-        video::{Audience, Viewers},
-    },
+use triton_api::rest::{
+    account::Role,
+    video::{Audience, Viewers},
 };
 use triton_metadata::store::StoreError;
 use triton_records::{Within, audience::Principal};
@@ -19,10 +16,14 @@ const NAMES_MAX: usize = 4;
 /// The audience of something that the caller manages.
 pub(crate) async fn audience(app: &App, caller: &Identity, watchable: Watchable<'_>) -> Result<Audience, StoreError> {
     let Admitted { visibility, own, home, editors, lent, withheld, wider_than_home, sender } =
-        who_can_watch(watchable, clock::now());
+        who_can_watch(watchable, app.now());
     // The owner of a video does not learn the names in a home that others manage.
     let home_names_max = match watchable {
-        Watchable::Video(_, Within { home: Some(home), .. }) if !may_collection(caller, Action::Manage, home) => 0,
+        Watchable::Video(_, Within { home: Some(home), .. })
+            if !may_collection(caller, Action::Manage, home, app.now()) =>
+        {
+            0
+        }
         _ => NAMES_MAX,
     };
     let is_private =
@@ -45,7 +46,7 @@ async fn through_loans(app: &App, caller: &Identity, loans: &[Lent<'_>]) -> Resu
     let mut found: Vec<Viewers> = Vec::new();
     for Lent { borrower, audience, editors, .. } in loans {
         let mut room = NAMES_MAX.saturating_sub(found.iter().filter(|viewers| viewers.name.is_some()).count());
-        if !may_collection(caller, Action::Manage, borrower) {
+        if !may_collection(caller, Action::Manage, borrower, app.now()) {
             room = 0;
         }
         let mut added = named(app, caller, audience, room, |_| true).await?;

@@ -4,6 +4,7 @@ use std::marker::PhantomData;
 
 use axum::extract::FromRequestParts;
 use http::request::Parts;
+use jiff::Timestamp;
 use triton_accounts::{Action, Identity, may_collection};
 use triton_api::CollectionId;
 use triton_http::ApiError;
@@ -23,11 +24,11 @@ pub(crate) struct AuthorizedCollection<P> {
 impl<P: Permission> AuthorizedCollection<P> {
     pub(crate) async fn of(app: &App, caller: Identity, id: CollectionId) -> Result<Self, ApiError> {
         let collection = match caller.viewer_id().filter(|person| CollectionId::saved_by(*person) == id) {
-            Some(person) if P::ACTION == Action::Watch => CollectionRecord::saved_by(person),
+            Some(person) if P::ACTION == Action::Watch => CollectionRecord::saved_by(person, app.now()),
             Some(_) => return Err(caller.refusal("Your saved videos are only for you. Create a collection instead.")),
             None => find_collection(app, id).await?.ok_or_else(|| no_collection(id))?.value,
         };
-        require_on_collection(&caller, P::ACTION, &collection)?;
+        require_on_collection(&caller, P::ACTION, &collection, app.now())?;
         Ok(Self { collection, caller, permission: PhantomData })
     }
 }
@@ -46,11 +47,12 @@ pub(crate) fn require_on_collection(
     caller: &Identity,
     action: Action,
     collection: &CollectionRecord,
+    now: Timestamp,
 ) -> Result<(), ApiError> {
-    if may_collection(caller, action, collection) {
+    if may_collection(caller, action, collection, now) {
         return Ok(());
     }
-    if !may_collection(caller, Action::Watch, collection) {
+    if !may_collection(caller, Action::Watch, collection, now) {
         return Err(no_collection(collection.id));
     }
     Err(caller.refusal(match action {

@@ -7,7 +7,7 @@ use triton_accounts::{
     grant::{self, Grant, Reason},
     may, may_download, watching_ends_at,
 };
-use triton_api::{CollectionId, LinkId, UserId, VideoId, clock, rest::collection};
+use triton_api::{CollectionId, LinkId, UserId, VideoId, rest::collection};
 use triton_http::ApiError;
 use triton_records::{CollectionRecord, LinkRecord, VideoCollections, VideoRecord, api_view, audience, title_of_file};
 
@@ -26,17 +26,19 @@ pub(super) async fn is_permitted(
     video: &VideoRecord,
     collections: &VideoCollections,
 ) -> Result<bool, ApiError> {
-    if may_download(caller, video, collections) {
+    if may_download(caller, video, collections, app.now()) {
         return Ok(true);
     }
     let Some(GrantInPath(grant)) = grant else { return Ok(false) };
-    let grant = app.accounts.grants().await?.verify(&grant, video.id, clock::now());
+    let grant = app.accounts.grants().await?.verify(&grant, video.id, app.now());
     Ok(match grant.map(|grant| grant.reason) {
         Some(Reason::Download { person: UserId::LOCAL, epoch }) => epoch == video.access.epoch,
-        Some(Reason::Download { person, epoch }) if epoch == video.access.epoch || epoch == NO_PLAYBACK_EPOCH => {
-            app.accounts.identity_of(person).await?.is_some_and(|person| may_download(&person, video, collections))
-        }
-        Some(Reason::Link(id)) => audience::guests_download(video, collections.home.as_ref(), id),
+        Some(Reason::Download { person, epoch }) if epoch == video.access.epoch || epoch == NO_PLAYBACK_EPOCH => app
+            .accounts
+            .identity_of(person)
+            .await?
+            .is_some_and(|person| may_download(&person, video, collections, app.now())),
+        Some(Reason::Link(id)) => audience::guests_download(video, collections.home.as_ref(), id, app.now()),
         _ => false,
     })
 }
@@ -48,23 +50,23 @@ pub(super) async fn address(
     video: &VideoRecord,
     collections: &VideoCollections,
 ) -> Result<Option<String>, ApiError> {
-    if !may_download(caller, video, collections) {
+    if !may_download(caller, video, collections, app.now()) {
         return Ok(None);
     }
     let path = api_view::download_path(video);
-    if may_download(&Identity::ANYBODY, video, collections) {
+    if may_download(&Identity::ANYBODY, video, collections, app.now()) {
         return Ok(Some(path));
     }
     let home = collections.home.as_ref();
-    let (epoch, ends_at) = if may_download(caller, video, home) {
+    let (epoch, ends_at) = if may_download(caller, video, home, app.now()) {
         // The grant also plays the video.
-        (video.access.epoch, watching_ends_at(caller, video, home.into()))
+        (video.access.epoch, watching_ends_at(caller, video, home.into(), app.now()))
     } else {
         (NO_PLAYBACK_EPOCH, None)
     };
     let reason = Reason::Download { person: caller.user_id().unwrap_or(UserId::LOCAL), epoch };
     let grant =
-        app.accounts.grants().await?.issue(video.id, app.accounts.grant_for(caller, reason), clock::now(), ends_at);
+        app.accounts.grants().await?.issue(video.id, app.accounts.grant_for(caller, reason), app.now(), ends_at);
     Ok(Some(format!("{}{grant}{path}", grant::PREFIX)))
 }
 
@@ -76,7 +78,7 @@ pub(crate) async fn collection_address(
 ) -> Result<String, ApiError> {
     let path = collection::route::DOWNLOAD.replace("{id}", &id.to_string());
     let Some(link) = link else { return Ok(path) };
-    let grant = app.accounts.grants().await?.issue(subject(id), Reason::Link(link.id), clock::now(), link.expires_at);
+    let grant = app.accounts.grants().await?.issue(subject(id), Reason::Link(link.id), app.now(), link.expires_at);
     Ok(format!("{}{grant}{path}", grant::PREFIX))
 }
 
@@ -117,18 +119,18 @@ impl Downloader {
         };
         let collections = app.store.collections_of(&video).await?;
         let home = &collections.home;
-        let has_link = self.link.is_some_and(|link| audience::guests_download(&video, home.as_ref(), link));
-        if !has_link && !may_download(&caller, &video, &collections) {
+        let has_link = self.link.is_some_and(|link| audience::guests_download(&video, home.as_ref(), link, app.now()));
+        if !has_link && !may_download(&caller, &video, &collections, app.now()) {
             return Ok(None);
         }
-        let knows_sender = may(&caller, Action::Manage, &video, home.as_ref());
+        let knows_sender = may(&caller, Action::Manage, &video, home.as_ref(), app.now());
         let mut video = video;
         if let Some((person, hand_in)) = self.exported.as_ref().zip(video.hand_in.clone()) {
             if video.watching_sender().is_none() {
                 return Ok(None);
             }
             // The recipient can put remarks into the title.
-            if !may(person, Action::Watch, &video, home.as_ref()) {
+            if !may(person, Action::Watch, &video, home.as_ref(), app.now()) {
                 video.title = hand_in.title.unwrap_or_else(|| title_of_file(&video.original.file_name).into_string());
             }
         }
@@ -151,7 +153,7 @@ impl FromRequestParts<App> for Downloader {
             });
         };
         let (caller, id) = (Identity::from_request_parts(parts, app).await?, path_id(parts).await?);
-        let now = clock::now();
+        let now = app.now();
         let Some(Grant { reason: Reason::Link(link), .. }) =
             app.accounts.grants().await?.verify(&grant, subject(id), now)
         else {

@@ -1,5 +1,6 @@
 //! Tells a caller through which collection they watch a video, and who records that. Viewers learn only of their own.
 
+use jiff::Timestamp;
 use triton_accounts::{Action, Identity, finds, may, may_borrowed, may_collection, may_know_id};
 use triton_api::{
     CollectionId,
@@ -23,20 +24,20 @@ pub(super) async fn complete(
     through: Option<CollectionId>,
     video: &mut Video,
 ) -> Result<(), StoreError> {
-    let borrower = visited_borrower(caller, record, collections, through);
+    let borrower = visited_borrower(caller, record, collections, through, app.now());
     if let Some(borrower) = borrower {
-        let knows_lender = video.can_manage || may_collection(caller, Action::Manage, borrower);
+        let knows_lender = video.can_manage || may_collection(caller, Action::Manage, borrower, app.now());
         video.loan = loan(app, record, borrower, knows_lender).await?;
     }
     if video.can_manage {
         for borrower in &collections.borrowers {
-            let collection = shown_id(caller, borrower);
+            let collection = shown_id(caller, borrower, app.now());
             video.loans.extend(loan(app, record, borrower, true).await?.map(|loan| Loan { collection, ..loan }));
         }
     }
     // A person who checks their own hand-in has not begun the course.
-    let is_own_hand_in = record.is_withheld() && record.watching_sender() == caller.user_id();
-    let recording = recording_collection(caller, record, collections, borrower.map(|borrower| borrower.id));
+    let is_own_hand_in = record.is_withheld(app.now()) && record.watching_sender() == caller.user_id();
+    let recording = recording_collection(caller, record, collections, borrower.map(|borrower| borrower.id), app.now());
     let Some(recording) = recording.filter(|_| caller.user_id().is_some() && !is_own_hand_in) else { return Ok(()) };
     let path = ATTEND.replace("{id}", &record.id.to_string());
     video.takes_attendance = borrower.is_none();
@@ -55,22 +56,23 @@ pub(crate) fn recording_collection<'a>(
     record: &VideoRecord,
     collections: &'a VideoCollections,
     named: Option<CollectionId>,
+    now: Timestamp,
 ) -> Option<&'a CollectionRecord> {
     if matches!(caller, Identity::Person(person) if person.is_platform_guest()) {
         return None;
     }
     let home = collections.home.as_ref();
     let found = if named.is_none() || named == record.collection {
-        home.filter(|_| may(caller, Action::Watch, record, home))
+        home.filter(|_| may(caller, Action::Watch, record, home, now))
     } else {
-        named_borrower(caller, record, collections, named)
+        named_borrower(caller, record, collections, named, now)
     };
     found.filter(|collection| collection.attendance_since.is_some())
 }
 
 /// The id of a collection, or its handle if it is unlisted and the caller does not manage it.
-pub(crate) fn shown_id(caller: &Identity, collection: &CollectionRecord) -> CollectionId {
-    if may_know_id(caller, collection) { collection.id } else { handle_of(collection.id) }
+pub(crate) fn shown_id(caller: &Identity, collection: &CollectionRecord, now: Timestamp) -> CollectionId {
+    if may_know_id(caller, collection, now) { collection.id } else { handle_of(collection.id) }
 }
 
 /// Stands for an unlisted collection, whose id would open all its videos. It is only good for ending a loan.
@@ -106,10 +108,11 @@ fn named_borrower<'a>(
     record: &VideoRecord,
     collections: &'a VideoCollections,
     named: Option<CollectionId>,
+    now: Timestamp,
 ) -> Option<&'a CollectionRecord> {
     let borrower = collections.borrowers.iter().find(|borrower| Some(borrower.id) == named)?;
-    let manages = may(caller, Action::Manage, record, collections.home.as_ref());
-    (may_borrowed(caller, record, borrower) || (manages && may_collection(caller, Action::Watch, borrower)))
+    let manages = may(caller, Action::Manage, record, collections.home.as_ref(), now);
+    (may_borrowed(caller, record, borrower, now) || (manages && may_collection(caller, Action::Watch, borrower, now)))
         .then_some(borrower)
 }
 
@@ -120,16 +123,18 @@ fn visited_borrower<'a>(
     record: &VideoRecord,
     collections: &'a VideoCollections,
     through: Option<CollectionId>,
+    now: Timestamp,
 ) -> Option<&'a CollectionRecord> {
-    if let Some(borrower) = named_borrower(caller, record, collections, through) {
+    if let Some(borrower) = named_borrower(caller, record, collections, through, now) {
         return Some(borrower);
     }
     let home = collections.home.as_ref();
-    let own = collections.borrowers.iter().filter(|one| may_borrowed(caller, record, one) && finds(caller, one));
+    let own =
+        collections.borrowers.iter().filter(|one| may_borrowed(caller, record, one, now) && finds(caller, one, now));
     let rank = |one: &CollectionRecord| (!one.is_archived, one.attendance_since.is_some());
     let best = own.max_by_key(|one| rank(one))?;
     let prefers_home = home.is_some_and(|home| {
-        may_collection(caller, Action::Watch, home) && (through == Some(home.id) || rank(home) >= rank(best))
+        may_collection(caller, Action::Watch, home, now) && (through == Some(home.id) || rank(home) >= rank(best))
     });
-    (!prefers_home && !may(caller, Action::Manage, record, home)).then_some(best)
+    (!prefers_home && !may(caller, Action::Manage, record, home, now)).then_some(best)
 }

@@ -14,6 +14,7 @@ use std::{marker::PhantomData, str::FromStr, time::Duration};
 
 use axum::extract::{FromRequestParts, RawPathParams};
 use http::request::Parts;
+use jiff::Timestamp;
 use serde::de::IgnoredAny;
 use tokio::time::timeout;
 use triton_accounts::{Action, Identity, gets_feedback, is_visible, may};
@@ -129,13 +130,13 @@ impl Permit<Manage> {
             return Ok(None);
         };
         let home = app.store.home_of(&video.value).await?;
-        Ok(may(caller, Action::Manage, &video.value, home.as_ref()).then_some(video))
+        Ok(may(caller, Action::Manage, &video.value, home.as_ref(), app.now()).then_some(video))
     }
 
     /// The permission for a video that does not come from the path of a request, if the caller has it without
     /// the help of its home.
-    pub(crate) fn of_caller(caller: &Identity, video: &VideoRecord) -> Option<Self> {
-        may(caller, Action::Manage, video, None).then(|| Self::new(video.id))
+    pub(crate) fn of_caller(caller: &Identity, video: &VideoRecord, now: Timestamp) -> Option<Self> {
+        may(caller, Action::Manage, video, None, now).then(|| Self::new(video.id))
     }
 }
 
@@ -146,8 +147,8 @@ impl Permit<Own> {
     }
 
     /// The permission to delete a video permanently, if the caller has it.
-    pub(crate) fn of_owner(caller: &Identity, video: &VideoRecord) -> Result<Self, ApiError> {
-        if may(caller, Action::Own, video, None) {
+    pub(crate) fn of_owner(caller: &Identity, video: &VideoRecord, now: Timestamp) -> Result<Self, ApiError> {
+        if may(caller, Action::Own, video, None, now) {
             return Ok(Self::new(video.id));
         }
         Err(caller.refusal("Only the owner of a video and administrators may delete it permanently, or give it away."))
@@ -210,12 +211,12 @@ impl<P: Permission> Authorized<P> {
             (is_permitted, ApiError::new(ProblemType::Forbidden, detail))
         } else {
             let detail = "Only the owner of the video, the editors of its collection and administrators may do this.";
-            (may(&caller, P::ACTION, &video.value, &collections), caller.refusal(detail))
+            (may(&caller, P::ACTION, &video.value, &collections, app.now()), caller.refusal(detail))
         };
         if is_permitted || (P::INCLUDES_SENDER && gets_feedback(&caller, &video.value)) {
             return Ok(Self { permit: Permit::new(id), video, collections, caller });
         }
-        Err(if is_visible(&caller, &video.value, &collections) { refusal } else { not_found(id) })
+        Err(if is_visible(&caller, &video.value, &collections, app.now()) { refusal } else { not_found(id) })
     }
 }
 
@@ -227,7 +228,7 @@ pub(crate) async fn visible_video(
 ) -> Result<Option<VideoRecord>, StoreError> {
     let Some(Stored { value: video, .. }) = app.store.video(id).await? else { return Ok(None) };
     let collections = app.store.collections_of(&video).await?;
-    Ok(is_visible(caller, &video, &collections).then_some(video))
+    Ok(is_visible(caller, &video, &collections, app.now()).then_some(video))
 }
 
 /// An administrator. As an extractor, it refuses everybody else before the path and the body are parsed.

@@ -5,9 +5,10 @@ use axum::{
     extract::{FromRequestParts, Request},
 };
 use http::{Uri, request::Parts, uri::PathAndQuery};
+use jiff::Timestamp;
 use tower::{Layer as _, util::MapRequestLayer};
 use triton_accounts::grant::{self, Grant, Reason};
-use triton_api::{BlobKey, Generation, VideoId, clock};
+use triton_api::{BlobKey, Generation, VideoId};
 use triton_http::ApiError;
 use triton_metadata::store::{MediaAudience, MediaState, Publication};
 use triton_records::{BlobSet, BroadcastRecord, RecordKey};
@@ -70,8 +71,8 @@ impl Playable {
 
     /// The value of `Cache-Control`. Only the media of public videos may be stored in shared caches, which forget them
     /// after five minutes, because the video may become private.
-    pub(crate) fn cache_control(&self, freshness: Freshness) -> &'static str {
-        match (self.state.audience(), freshness) {
+    pub(crate) fn cache_control(&self, freshness: Freshness, now: Timestamp) -> &'static str {
+        match (self.state.audience(now), freshness) {
             (MediaAudience::Public, Freshness::Immutable) => "public, max-age=31536000, s-maxage=300, immutable",
             (MediaAudience::Public, Freshness::Revalidate) => "public, no-cache",
             (_, Freshness::Immutable) => "private, max-age=31536000, immutable",
@@ -82,10 +83,10 @@ impl Playable {
     /// Checks a request without waiting. `None` if the answer is not in memory, or is no.
     pub(crate) fn from_memory(app: &App, id: VideoId, grant: Option<&str>) -> Option<Self> {
         let state = app.store.cached_media_state(id)?;
-        let grant = grant.and_then(|grant| app.accounts.cached_grants()?.verify(grant, id, clock::now()));
+        let grant = grant.and_then(|grant| app.accounts.cached_grants()?.verify(grant, id, app.now()));
         let counts =
             |grant: &Grant| grant.holder.is_none_or(|holder| holder.counts(app.store.cached_access_epoch(holder.id)));
-        Self::decide(id, state, grant.filter(counts).map(|grant| grant.reason))
+        Self::decide(id, state, grant.filter(counts).map(|grant| grant.reason), app.now())
     }
 
     /// Checks the request again. Call it after waiting for media, because the client may have lost access meanwhile.
@@ -96,21 +97,22 @@ impl Playable {
     async fn of(app: &App, id: VideoId, grant: Option<GrantInPath>) -> Result<Self, ApiError> {
         let mut state = app.store.media_state(id).await?;
         if let Some(GrantInPath(text)) = &grant {
-            let playable = Self::decide(id, state, reason_in(app, id, text).await?).ok_or_else(|| not_found(id))?;
+            let playable =
+                Self::decide(id, state, reason_in(app, id, text).await?, app.now()).ok_or_else(|| not_found(id))?;
             return Ok(Self { grant, ..playable });
         }
         if state.publication == Publication::Unknown && !app.membership.is_alone() {
             wait_for_record(app, RecordKey::video(id).into()).await?;
             state = app.store.media_state(id).await?;
         }
-        Self::decide(id, state, None).ok_or_else(|| not_found(id))
+        Self::decide(id, state, None, app.now()).ok_or_else(|| not_found(id))
     }
 
     /// Decides if a request may play a video. Nothing else creates a `Playable`, so no path to the media can have other
     /// rules.
-    fn decide(id: VideoId, state: MediaState, reason: Option<Reason>) -> Option<Self> {
-        let is_open = state.audience() != MediaAudience::GrantOnly;
-        let may_play = is_open || reason.is_some_and(|reason| reason.holds(&state));
+    fn decide(id: VideoId, state: MediaState, reason: Option<Reason>, now: Timestamp) -> Option<Self> {
+        let is_open = state.audience(now) != MediaAudience::GrantOnly;
+        let may_play = is_open || reason.is_some_and(|reason| reason.holds(&state, now));
         may_play.then_some(Self { id, state, grant: None })
     }
 }
@@ -126,7 +128,7 @@ impl FromRequestParts<App> for Playable {
 
 /// The reason in a valid grant whose holder still counts.
 async fn reason_in(app: &App, id: VideoId, grant: &str) -> Result<Option<Reason>, ApiError> {
-    let Some(Grant { reason, holder }) = app.accounts.grants().await?.verify(grant, id, clock::now()) else {
+    let Some(Grant { reason, holder }) = app.accounts.grants().await?.verify(grant, id, app.now()) else {
         return Ok(None);
     };
     let Some(holder) = holder else { return Ok(Some(reason)) };

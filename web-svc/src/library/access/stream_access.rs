@@ -38,15 +38,15 @@ pub(crate) async fn find_stream(app: &App, id: StreamId) -> Result<Option<Stored
 pub(crate) async fn find_visible(app: &App, caller: &Identity, id: StreamId) -> Result<Stored<StreamRecord>, ApiError> {
     let missing = || ApiError::not_found(format!("There is no stream {id}."));
     let stream = find_stream(app, id).await?.ok_or_else(missing)?;
-    let video = stream.value.as_video();
+    let video = stream.value.as_video(app.now());
     let home = app.store.home_of(&video).await?;
-    if may(caller, Action::Watch, &video, home.as_ref()) { Ok(stream) } else { Err(missing()) }
+    if may(caller, Action::Watch, &video, home.as_ref(), app.now()) { Ok(stream) } else { Err(missing()) }
 }
 
 /// Finds a stream that the caller manages.
 pub(crate) async fn find_managed(app: &App, caller: &Identity, id: StreamId) -> Result<Stored<StreamRecord>, ApiError> {
     let stream = find_visible(app, caller, id).await?;
-    if may_manage_stream(caller, &stream.value) {
+    if may_manage_stream(caller, &stream.value, app.now()) {
         return Ok(stream);
     }
     Err(caller

@@ -1,12 +1,13 @@
 //! Shows a video to a caller: with addresses that work for them, and only what they may know.
 
+use jiff::Timestamp;
 use triton_accounts::{
     Action, Identity, Watchable, finds,
     grant::{self, Reason},
     may, may_collection, reason_to_play,
 };
 use triton_api::{
-    CollectionId, clock,
+    CollectionId,
     rest::{
         collection::VideoHome,
         editing::VideoFiles,
@@ -45,15 +46,15 @@ pub(crate) async fn view_through(
     let mut video = common_view(app, record, &prefix).await?;
     video.ready_in_minutes = Box::pin(forecast::ready_in_minutes(app, record)).await?;
     video.download = video.download.and(download::address(app, caller, record, collections).await?);
-    video.can_manage = may(caller, Action::Manage, record, home);
-    video.can_own = may(caller, Action::Own, record, home);
+    video.can_manage = may(caller, Action::Manage, record, home, app.now());
+    video.can_own = may(caller, Action::Own, record, home, app.now());
     video.owner = people::owner_name(app, caller, &record.access).await?;
     if video.can_manage {
         let has_attendance = home.into_iter().chain(&collections.borrowers).any(|one| one.attendance_since.is_some());
         video.cuts = record.cuts_view(true);
         video.old_id = record.import.as_ref().and_then(|import| import.old_id.clone());
         video.files = Some(VideoFiles { has_attendance, ..api_view::files(record) });
-        video.notices = notices(record, collections);
+        video.notices = notices(record, collections, app.now());
         if let Some(broadcast) = &record.broadcast {
             video.live.iter_mut().for_each(|live| live.stream = broadcast.stream);
         }
@@ -74,15 +75,16 @@ pub(crate) async fn view_through(
         });
     }
     if let Some(home) = home {
-        let is_known = finds(caller, home) || (through == Some(home.id) && may_collection(caller, Action::Watch, home));
+        let is_known = finds(caller, home, app.now())
+            || (through == Some(home.id) && may_collection(caller, Action::Watch, home, app.now()));
         video.collection = is_known.then_some(home.id);
         if is_known || video.can_manage {
-            let shared_with = if may_collection(caller, Action::Manage, home) {
+            let shared_with = if may_collection(caller, Action::Manage, home, app.now()) {
                 Some(people::names(app, People::of(&home.access)).await?)
             } else {
                 None
             };
-            let has_links = video.can_manage.then(|| home.links.iter().any(|link| link.is_live(clock::now())));
+            let has_links = video.can_manage.then(|| home.links.iter().any(|link| link.is_live(app.now())));
             let title = is_known.then(|| home.title.clone());
             video.home = Some(VideoHome { title, visibility: home.visibility, shared_with, has_links });
         }
@@ -101,7 +103,7 @@ async fn common_view(app: &App, record: &VideoRecord, prefix: &str) -> Result<Vi
 }
 
 /// The facts that the managers of a video should know.
-fn notices(record: &VideoRecord, collections: &VideoCollections) -> Vec<FileNotice> {
+fn notices(record: &VideoRecord, collections: &VideoCollections, now: Timestamp) -> Vec<FileNotice> {
     let mut notices = record.published.as_ref().map(|published| published.notices.clone()).unwrap_or_default();
     // After a failure, the former notices offer the choice again.
     let awaits_sound = record.has_pending_sound() && record.state != VideoState::Failed;
@@ -118,9 +120,8 @@ fn notices(record: &VideoRecord, collections: &VideoCollections) -> Vec<FileNoti
                        preview image. Then release it.";
         add(kind::RECOVERED, message);
     }
-    let lets_viewers_wait = record.lets_viewers_wait(collections.into());
-    let is_restricted =
-        record.only_viewers().is_some_and(|former| !former.keepers(Use::Watch).are_everybody(clock::now()));
+    let lets_viewers_wait = record.lets_viewers_wait(collections.into(), now);
+    let is_restricted = record.only_viewers().is_some_and(|former| !former.keepers(Use::Watch).are_everybody(now));
     if record.has_missed_file() {
         let message = "The new file has not arrived, and people who have got access since its upload began still wait for it. \
                        Upload it again, or discard it to show them the present file.";
@@ -143,11 +144,11 @@ fn notices(record: &VideoRecord, collections: &VideoCollections) -> Vec<FileNoti
 
 /// Converts a video to its API type for somebody who has opened a link of the video or of one of its collections.
 pub(crate) async fn view_with_link(app: &App, record: &VideoRecord, link: &LinkRecord) -> Result<Video, ApiError> {
-    let now = clock::now();
+    let now = app.now();
     let grant = app.accounts.grants().await?.issue(record.id, Reason::Link(link.id), now, link.expires_at);
     let mut video = common_view(app, record, &format!("{}{grant}", grant::PREFIX)).await?;
     let home = app.store.home_of(record).await?;
-    video.download = video.download.filter(|_| guests_download(record, home.as_ref(), link.id));
+    video.download = video.download.filter(|_| guests_download(record, home.as_ref(), link.id, app.now()));
     Ok(video)
 }
 
@@ -166,10 +167,10 @@ pub(crate) async fn media_prefix(
     collections: &VideoCollections,
     through: Option<CollectionId>,
 ) -> Result<String, ApiError> {
-    let Some((reason, ends_at)) = reason_to_play(caller, record, collections, through) else {
+    let Some((reason, ends_at)) = reason_to_play(caller, record, collections, through, app.now()) else {
         return Ok(String::new());
     };
     let grant =
-        app.accounts.grants().await?.issue(record.id, app.accounts.grant_for(caller, reason), clock::now(), ends_at);
+        app.accounts.grants().await?.issue(record.id, app.accounts.grant_for(caller, reason), app.now(), ends_at);
     Ok(format!("{}{grant}", grant::PREFIX))
 }

@@ -1,8 +1,9 @@
 //! Shows a collection and its videos to a visitor.
 
+use jiff::Timestamp;
 use triton_accounts::{Action, Identity, Watchable, may_collection, may_download, reaches_further};
 use triton_api::{
-    CollectionId, VideoId, clock,
+    CollectionId, VideoId,
     rest::{
         collection::{Collection, route},
         lti::Course,
@@ -46,7 +47,7 @@ impl Visit<'_> {
         pinned: &[CollectionId],
     ) -> Result<Collection, ApiError> {
         let Self { app, caller, collection, .. } = *self;
-        let may = |action| collection.saver().is_none() && may_collection(caller, action, collection);
+        let may = |action| collection.saver().is_none() && may_collection(caller, action, collection, app.now());
         let (mut shared_with, mut editors, mut audience) = (None, None, None);
         if may(Action::Manage) {
             shared_with = Some(people::names(app, People::of(&collection.access)).await?);
@@ -68,7 +69,7 @@ impl Visit<'_> {
             editors,
             audience,
             editors_without_role: None,
-            has_links: may(Action::Manage).then(|| collection.links.iter().any(|link| link.is_live(clock::now()))),
+            has_links: may(Action::Manage).then(|| collection.links.iter().any(|link| link.is_live(app.now()))),
             can_manage: may(Action::Manage),
             can_own: may(Action::Own),
             pinned: pinned.contains(&collection.id),
@@ -112,7 +113,7 @@ impl Visit<'_> {
         if link.is_none_or(|link| link.download) && self.has_downloads(videos, shown.can_manage).await? {
             shown.download = Some(collection_address(app, collection.id, link).await?);
         }
-        if link.is_none() && hand_ins::finds_links(caller, collection) {
+        if link.is_none() && hand_ins::finds_links(caller, collection, app.now()) {
             shown.listed_hand_in_links = hand_ins::listed(app, caller, collection).await?;
             shown.own_hand_ins = hand_ins::sent_by(app, caller, collection, None).await?;
         }
@@ -155,7 +156,12 @@ impl Visit<'_> {
         }
         for ListedVideo { id, .. } in lent {
             if let Some(video) = self.app.store.video(*id).await?
-                && may_download(self.caller, &video.value, &self.app.store.collections_of(&video.value).await?)
+                && may_download(
+                    self.caller,
+                    &video.value,
+                    &self.app.store.collections_of(&video.value).await?,
+                    self.app.now(),
+                )
             {
                 return Ok(true);
             }
@@ -168,7 +174,7 @@ impl Visit<'_> {
         let Some(record) = app.store.video(id).await?.map(|video| video.value) else { return Ok(None) };
         let (is_at_home, loan) = (record.collection == Some(collection.id), record.loan_to(collection.id));
         let within = if is_at_home { Some(collection).into() } else { Within::loan_to(collection) };
-        if let Some(link) = link.filter(|link| admits_guests(&record, within, link.id)) {
+        if let Some(link) = link.filter(|link| admits_guests(&record, within, link.id, app.now())) {
             let video = view_with_link(app, &record, link).await?;
             if is_at_home {
                 return Ok(Some(Video { collection: record.collection, ..video }));
@@ -186,8 +192,8 @@ impl Visit<'_> {
         video.loan.take_if(|loan| loan.collection != collection.id);
         let is_shortcut = !is_at_home && loan.is_none() && collection.saver().is_none();
         video.hidden_from_audience = is_shortcut
-            && may_collection(caller, Action::Manage, collection)
-            && !reaches_audience(&record, &collections, collection);
+            && may_collection(caller, Action::Manage, collection, app.now())
+            && !reaches_audience(&record, &collections, collection, app.now());
         Ok(Some(video))
     }
 }
@@ -208,8 +214,8 @@ pub(super) fn reaches_audience(
     video: &VideoRecord,
     collections: &VideoCollections,
     collection: &CollectionRecord,
+    now: Timestamp,
 ) -> bool {
-    let now = clock::now();
     let is_unlisted = |id| {
         let mut all = collections.home.iter().chain(&collections.borrowers);
         all.any(|other| other.id == id && other.visibility == Visibility::Unlisted)

@@ -2,7 +2,7 @@
 
 use triton_accounts::{Action, Identity, may};
 use triton_api::{
-    CollectionId, Language, VideoId, clock,
+    CollectionId, Language, VideoId,
     rest::{
         collection::CollectionPatch,
         feature::Feature,
@@ -32,10 +32,10 @@ pub(crate) async fn copy(
         let collections = app.store.collections_of(&video).await?;
         // A video that the first class could not watch yet, such as the solutions, must not reach the second one.
         let was_shown = match audience::of_viewers(&video, original.id) {
-            Some(admission) => admission.share_times.has_begun(clock::now()),
-            None => reaches_audience(&video, &collections, original),
+            Some(admission) => admission.share_times.has_begun(app.now()),
+            None => reaches_audience(&video, &collections, original, app.now()),
         };
-        let is_managed = may(caller, Action::Manage, &video, &collections);
+        let is_managed = may(caller, Action::Manage, &video, &collections, app.now());
         if was_shown && is_managed && loans::check_lendable(&video, CollectionId::generate()).is_ok() {
             lent.push(video.id);
         } else {

@@ -3,7 +3,7 @@
 use jiff::{SignedDuration, Timestamp, civil::Date, tz::TimeZone};
 use triton_accounts::{Action, AuditDetail, Identity, NotedChange};
 use triton_api::{
-    CollectionId, ProblemType, clock,
+    CollectionId, ProblemType,
     rest::{collection::CollectionPatch, feature::Feature},
 };
 use triton_http::ApiError;
@@ -32,10 +32,10 @@ pub(super) fn set(
     let Some(new) = patch.delete_on.filter(|new| *new != before.delete_on || before.deletion_waits) else {
         return Ok(None);
     };
-    require_on_collection(caller, Action::Own, before)?;
+    require_on_collection(caller, Action::Own, before, app.now())?;
     if let Some(day) = new {
         app.membership.require(Feature::Ends)?;
-        if new != before.delete_on && (day.year() > YEAR_MAX || has_come(day, clock::now() + NOTICE_MIN)) {
+        if new != before.delete_on && (day.year() > YEAR_MAX || has_come(day, app.now() + NOTICE_MIN)) {
             let detail = format!(
                 "Choose a later day for `delete_on`, up to the year {YEAR_MAX}. The deletion happens at noon UTC, which \
                  must be at least an hour away."
@@ -49,8 +49,8 @@ pub(super) fn set(
 }
 
 /// Returns true if the collection is to be emptied now.
-pub(crate) fn is_due(collection: &CollectionRecord) -> bool {
-    !collection.deletion_waits && collection.delete_on.is_some_and(|day| has_come(day, clock::now()))
+pub(crate) fn is_due(collection: &CollectionRecord, now: Timestamp) -> bool {
+    !collection.deletion_waits && collection.delete_on.is_some_and(|day| has_come(day, now))
 }
 
 /// At noon UTC, it is the same day in most time zones.
@@ -62,7 +62,7 @@ fn has_come(day: Date, time: Timestamp) -> bool {
 /// restored them to get these very videos back.
 pub(crate) async fn hold_passed(store: &Store, journal: &dyn Journal) -> Result<(), JournalError> {
     for id in store.collections_with_deletion_day().await.map_err(JournalError::Unavailable)? {
-        change_if_due(store, journal, id, |collection| collection.deletion_waits = true).await?;
+        change_if_due(store, journal, id, &|collection| collection.deletion_waits = true).await?;
     }
     Ok(())
 }
@@ -72,7 +72,7 @@ pub(crate) async fn change_if_due(
     store: &Store,
     journal: &dyn Journal,
     id: CollectionId,
-    edit: fn(&mut CollectionRecord),
+    edit: &(dyn Fn(&mut CollectionRecord) + Sync),
 ) -> Result<bool, JournalError> {
     decide(journal, || async {
         let Some(due) = find_due(store, id).await.map_err(JournalError::Unavailable)? else {
@@ -88,6 +88,6 @@ pub(crate) async fn change_if_due(
 pub(crate) async fn find_due(store: &Store, id: CollectionId) -> Result<Option<Stored<CollectionRecord>>, StoreError> {
     match store.collection(id).await {
         Err(StoreError::Decode { .. }) => Ok(None),
-        found => Ok(found?.filter(|collection| is_due(&collection.value))),
+        found => Ok(found?.filter(|collection| is_due(&collection.value, store.now()))),
     }
 }

@@ -28,7 +28,7 @@ pub(crate) async fn listed(
     filter: EntryListing,
 ) -> Result<Vec<ListedVideo>, StoreError> {
     let (entries, _) = read(app, &key(collection)).await?;
-    let (viewer, is_in_charge) = (list_viewer(caller, true), is_in_charge_of(caller, collection));
+    let (viewer, is_in_charge) = (list_viewer(caller, true), is_in_charge_of(caller, collection, app.now()));
     app.store.collection_videos(collection, &entries, &EntryListing { viewer, is_in_charge, ..filter }).await
 }
 
@@ -122,7 +122,7 @@ pub(crate) async fn set_pins(
     is_kept: impl Fn(CollectionId) -> bool,
     added: Option<CollectionId>,
 ) -> Result<(), ApiError> {
-    change(app, &CollectionRecord::saved_by(person), |EntriesRecord { pinned, .. }| {
+    change(app, &CollectionRecord::saved_by(person, app.now()), |EntriesRecord { pinned, .. }| {
         pinned.retain(|id| is_kept(*id));
         pinned.extend(added.filter(|id| !pinned.contains(id)));
         let detail = format!("You can pin at most {PINS_MAX} collections. Unpin one first.");
@@ -133,7 +133,7 @@ pub(crate) async fn set_pins(
 
 /// Marks a person's notices up to this time as read.
 pub(crate) async fn set_notices_read(app: &App, person: UserId, until: Timestamp) -> Result<(), ApiError> {
-    change(app, &CollectionRecord::saved_by(person), |entries| {
+    change(app, &CollectionRecord::saved_by(person, app.now()), |entries| {
         entries.notices_read_at = entries.notices_read_at.max(Some(until));
         Ok(())
     })

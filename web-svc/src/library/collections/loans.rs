@@ -57,11 +57,11 @@ pub(super) async fn commit(
     let add = |video: &mut VideoRecord| {
         check_lendable(video, collection)?;
         if video.collection != Some(collection) && video.loan_to(collection).is_none() {
-            video.loans.push(LoanRecord { allow_download, ..LoanRecord::new(collection, caller.user_id()) });
+            video.loans.push(LoanRecord { allow_download, ..LoanRecord::new(collection, caller.user_id(), app.now()) });
         }
         Ok(())
     };
-    let lent = app.accounts.edit_loans_with_notices(ids, announced(caller, add)).await?;
+    let lent = app.accounts.edit_loans_with_notices(ids, announced(caller, add, app.now())).await?;
     // The caller may have lost a right since the check.
     app.accounts.end_unentitled_loans(LoanScope::To(collection)).await?;
     Ok(lent)
@@ -71,10 +71,11 @@ pub(super) async fn commit(
 fn announced(
     caller: &Identity,
     edit: impl Fn(&mut VideoRecord) -> Result<(), ApiError>,
+    now: Timestamp,
 ) -> impl Fn(&mut VideoRecord) -> Result<Vec<NoticeEntry>, ApiError> {
     move |video| {
         let before = video.clone();
-        edit(video).map(|()| causes::of_video(Some(&before), video, caller.user_id()))
+        edit(video).map(|()| causes::of_video(Some(&before), video, caller.user_id(), now))
     }
 }
 
@@ -117,7 +118,7 @@ pub(crate) async fn schedule(
         loan.available_from = from;
         Ok(())
     };
-    if !app.accounts.edit_loans_with_notices(&[id], announced(caller, set)).await?.is_empty() {
+    if !app.accounts.edit_loans_with_notices(&[id], announced(caller, set, app.now())).await?.is_empty() {
         let detail = from.as_ref().map(AuditDetail::new);
         app.accounts.note(caller, vec![NotedChange { detail, ..noted_loan("loan-scheduled", id, collection) }]).await;
     }
@@ -163,7 +164,7 @@ impl Borrowed {
         for loans in app.store.loans(LoanScope::To(collection)).await? {
             let Some(video) = app.accounts.sample_of(&loans).await? else { continue };
             borrowed.count += if loans.are_deleted { 0 } else { loans.videos.len() };
-            if !may(caller, Action::Manage, &video, app.store.home_of(&video).await?.as_ref()) {
+            if !may(caller, Action::Manage, &video, app.store.home_of(&video).await?.as_ref(), app.now()) {
                 let list = if loans.are_deleted { &mut borrowed.foreign_in_trash } else { &mut borrowed.foreign };
                 list.extend(loans.videos);
             }

@@ -16,7 +16,7 @@ pub(crate) mod routes;
 
 use triton_accounts::{Action, AuditDetail, Identity, NotedChange, links::collection_link_key, reaches_further};
 use triton_api::{
-    CollectionId, Refusal, clock,
+    CollectionId, Refusal,
     rest::{collection::CollectionPatch, feature::Feature},
 };
 use triton_http::ApiError;
@@ -47,10 +47,14 @@ pub(crate) async fn create(
     caller: &Identity,
     details: &CollectionPatch,
 ) -> Result<CollectionRecord, ApiError> {
-    let empty = CollectionRecord::new(CollectionId::generate(), caller.user_id());
+    let empty = CollectionRecord::new(CollectionId::generate(), caller.user_id(), app.now());
     let (collection, changes) = patched(app, caller, &empty, details).await?;
     let change = Change::new().create_collection(&collection)?;
-    app.journal.commit(change.with_notices(causes::of_collection(&empty, &collection, caller.user_id()))?).await?;
+    app.journal
+        .commit(
+            change.with_notices(causes::of_collection(&empty, &collection, caller.user_id(), app.now()), app.now())?,
+        )
+        .await?;
     app.accounts.note(caller, changes).await;
     Ok(collection)
 }
@@ -64,9 +68,10 @@ pub(crate) async fn edit(
     let (collection, changes) = decide(&*app.journal, || async {
         let stored = find(app, id).await?;
         let before = &stored.value;
-        require_on_collection(caller, Action::Manage, before)?;
+        require_on_collection(caller, Action::Manage, before, app.now())?;
         let (mut collection, changes) = patched(app, caller, before, patch).await?;
-        let mut change = Change::new().with_notices(causes::of_collection(before, &collection, caller.user_id()))?;
+        let mut change = Change::new()
+            .with_notices(causes::of_collection(before, &collection, caller.user_id(), app.now()), app.now())?;
         if is_widened(before, &collection) {
             change = with_widening(app, caller, id, change).await?;
         }
@@ -114,7 +119,7 @@ pub(crate) async fn delete(app: &App, caller: &Identity, id: CollectionId) -> Re
 /// The next step of a deletion, and true if more follow. The assignments go first, so that a crash leaves no stray records.
 async fn next_deletion(app: &App, caller: &Identity, id: CollectionId) -> Result<(bool, Option<Change>), ApiError> {
     let stored = find(app, id).await?;
-    require_on_collection(caller, Action::Own, &stored.value)?;
+    require_on_collection(caller, Action::Own, &stored.value, app.now())?;
     if !stored.value.hand_in_links.is_empty() {
         return Ok((true, Some(assignments::deletion_of_oldest(app, &stored).await?)));
     }
@@ -142,13 +147,13 @@ async fn patched(
         None => former_editors.clone(),
     };
     if let Some(name) = &patch.owner {
-        require_on_collection(caller, Action::Own, before)?;
+        require_on_collection(caller, Action::Own, before, app.now())?;
         after.access.owner = Some(people::creator(app, name).await?);
     }
     match patch.takes_attendance {
         Some(true) if before.attendance_since.is_none() => {
             app.membership.require(Feature::Attendance)?;
-            after.attendance_since = Some(clock::now());
+            after.attendance_since = Some(app.now());
         }
         Some(false) => after.attendance_since = None,
         Some(true) | None => {}
@@ -170,7 +175,7 @@ async fn patched(
         changes.push(NotedChange { detail, ..noted("collection-audience-changed", after.id) });
     }
     if after.editors != former_editors {
-        require_on_collection(caller, Action::Own, before)?;
+        require_on_collection(caller, Action::Own, before, app.now())?;
         changes.push(noted("collection-editors-changed", after.id));
     }
     if after.access.owner != before.access.owner {

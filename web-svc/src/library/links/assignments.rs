@@ -7,7 +7,7 @@ use triton_accounts::{
     may_collection,
 };
 use triton_api::{
-    CollectionId, LinkId, ProblemType, clock,
+    CollectionId, LinkId, ProblemType,
     rest::{
         activity::ActivityKind,
         feature::Feature,
@@ -44,7 +44,7 @@ pub(crate) async fn create(
         app.membership.require(Feature::HandInDownloads)?;
     }
     check_quota(new.quota_bytes)?;
-    let expires_at = Some(new.expires_at.unwrap_or_else(|| clock::now() + OPEN_FOR_DEFAULT));
+    let expires_at = Some(new.expires_at.unwrap_or_else(|| app.now() + OPEN_FOR_DEFAULT));
     let link = new_link(app, caller, NewShareLink { name: new.name, expires_at, ..NewShareLink::default() }).await?;
     let quota_bytes = Some(new.quota_bytes.unwrap_or(QUOTA_BYTES_DEFAULT));
     let link = LinkRecord { quota_bytes, downloads_off, is_listed: new.listed, ..link };
@@ -69,15 +69,15 @@ pub(crate) async fn edit(
     id: LinkId,
     patch: HandInLinkPatch,
 ) -> Result<LinkRecord, ApiError> {
-    check_end(patch.expires_at)?;
+    check_end(patch.expires_at, app.now())?;
     check_quota(patch.quota_bytes)?;
     let name = patch.name.as_deref().map(checked_name).transpose()?;
     let link = decide(&*app.journal, || async {
         let mut change = change_of_instructions(app, id, patch.instructions.as_deref())?;
         let before = find_managed(app, caller, collection).await?;
         let mut link = before.value.assignment(id).ok_or_else(no_assignment)?.clone();
-        let has_right = |maker: &Identity| may_collection(maker, Action::Manage, &before.value);
-        let is_open = link.is_live(clock::now());
+        let has_right = |maker: &Identity| may_collection(maker, Action::Manage, &before.value, app.now());
+        let is_open = link.is_live(app.now());
         if is_open && app.accounts.is_unentitled(&link, has_right).await? {
             // A crash has come between the loss of the right and the new address.
             change = with_new_address(change, collection, &mut link)?;
@@ -104,7 +104,7 @@ pub(crate) async fn end(app: &App, caller: &Identity, collection: CollectionId, 
     decide(&*app.journal, || async {
         let before = find_managed(app, caller, collection).await?;
         let link = before.value.hand_in_links.iter().find(|link| link.id == id).ok_or_else(no_assignment)?;
-        let link = LinkRecord { ended_at: Some(clock::now()), ..link.clone() };
+        let link = LinkRecord { ended_at: Some(app.now()), ..link.clone() };
         let change = without_records(Change::new(), &link);
         Ok::<_, ApiError>(((), Some(with_assignment(app, caller, change, &before, &link).await?)))
     })
@@ -132,7 +132,7 @@ pub(crate) fn no_assignment() -> ApiError {
 
 async fn find_managed(app: &App, caller: &Identity, id: CollectionId) -> Result<Stored<CollectionRecord>, ApiError> {
     let stored = collections::find(app, id).await?;
-    require_on_collection(caller, Action::Manage, &stored.value)?;
+    require_on_collection(caller, Action::Manage, &stored.value, app.now())?;
     Ok(stored)
 }
 
@@ -144,9 +144,9 @@ async fn with_assignment(
     before: &Stored<CollectionRecord>,
     link: &LinkRecord,
 ) -> Result<Change, ApiError> {
-    let now = clock::now();
+    let now = app.now();
     let was_open = before.value.assignment(link.id).is_some_and(|former| former.is_live(now));
-    if link.is_live(now) && !was_open && !before.value.takes_hand_ins() {
+    if link.is_live(now) && !was_open && !before.value.takes_hand_ins(app.now()) {
         let detail = "The collection is archived or has ended, so it takes no hand-ins. Change that first.";
         return Err(ApiError::new(ProblemType::Conflict, detail));
     }
@@ -159,7 +159,8 @@ async fn with_assignment(
         }
         after.hand_in_links.push(link.clone());
     }
-    let change = change.with_notices(causes::of_assignment(&before.value, link, caller.user_id()))?;
+    let change =
+        change.with_notices(causes::of_assignment(&before.value, link, caller.user_id(), app.now()), app.now())?;
     Ok(change.put_collection(&app.store, &*app.journal, before, &mut after).await?)
 }
 
@@ -170,7 +171,7 @@ fn make_room(app: &App, list: &mut Vec<LinkRecord>) -> Result<Option<LinkRecord>
     // An expired assignment still says who is missing, so one that somebody has removed goes first.
     match list.iter().position(|link| link.ended_at.is_some()) {
         Some(place) if list.len() >= max => Ok(Some(list.remove(place))),
-        _ => remove_ended(list, max),
+        _ => remove_ended(list, max, app.now()),
     }
 }
 

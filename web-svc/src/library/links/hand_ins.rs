@@ -9,7 +9,7 @@ use triton_accounts::{
     may_collection,
 };
 use triton_api::{
-    LinkId, ProblemType, Refusal, UserId, clock,
+    LinkId, ProblemType, Refusal, UserId,
     rest::hand_in::{ListedHandInLink, MissingHandIns, OwnHandIn},
 };
 use triton_http::ApiError;
@@ -51,11 +51,11 @@ pub(crate) async fn may_continue(app: &App, token: &str, upload: &UploadRecord) 
     let Some(collection) = app.store.collection(home).await?.map(|stored| stored.value) else { return Ok(false) };
     let Some(link) = collection.assignment(link) else { return Ok(false) };
     let is_own = began_with_token || is_same_secret(token, &link.token);
-    Ok(is_own && collection.takes_hand_ins() && link.is_live(clock::now() - FINISH_WITHIN))
+    Ok(is_own && collection.takes_hand_ins(app.now()) && link.is_live(app.now() - FINISH_WITHIN))
 }
 
-fn open_links(collection: &CollectionRecord) -> &[LinkRecord] {
-    if collection.takes_hand_ins() { &collection.hand_in_links } else { &[] }
+fn open_links(collection: &CollectionRecord, now: Timestamp) -> &[LinkRecord] {
+    if collection.takes_hand_ins(now) { &collection.hand_in_links } else { &[] }
 }
 
 /// The path of the page for uploading.
@@ -64,9 +64,9 @@ pub(crate) fn page_path(link: &LinkRecord) -> String {
 }
 
 /// Returns true if the caller may learn the listed links, which work without an account. Guests of a platform only watch.
-pub(crate) fn finds_links(caller: &Identity, collection: &CollectionRecord) -> bool {
+pub(crate) fn finds_links(caller: &Identity, collection: &CollectionRecord, now: Timestamp) -> bool {
     let is_guest = matches!(caller, Identity::Person(person) if person.is_platform_guest());
-    !is_guest && caller.viewer_id().is_some() && may_collection(caller, Action::Watch, collection)
+    !is_guest && caller.viewer_id().is_some() && may_collection(caller, Action::Watch, collection, now)
 }
 
 /// The open links that the collection shows to the caller.
@@ -75,7 +75,7 @@ pub(crate) async fn listed(
     caller: &Identity,
     collection: &CollectionRecord,
 ) -> Result<Vec<ListedHandInLink>, StoreError> {
-    if collection.hand_in_links.is_empty() || !finds_links(caller, collection) {
+    if collection.hand_in_links.is_empty() || !finds_links(caller, collection, app.now()) {
         return Ok(Vec::new());
     }
     let done = done_by(app, caller).await?;
@@ -85,7 +85,7 @@ pub(crate) async fn listed(
         expires_at: link.expires_at.unwrap_or(Timestamp::MAX),
         has_own_hand_in: done.contains(&link.id),
     };
-    Ok(collection.assignments().filter(|link| collection.shows_assignment(link)).map(view).collect())
+    Ok(collection.assignments().filter(|link| collection.shows_assignment(link, app.now())).map(view).collect())
 }
 
 /// The assignments for which a video of the caller has arrived.

@@ -16,7 +16,7 @@ use triton_accounts::{
     may, may_collection,
 };
 use triton_api::{
-    CollectionId, LinkId, ProblemType, StreamId, clock,
+    CollectionId, LinkId, ProblemType, StreamId,
     rest::{
         account::NAME_CHARS_MAX,
         activity::ActivityKind,
@@ -71,7 +71,7 @@ impl Links<'_> {
             if link.ended_at.is_some() && !ended {
                 link.created_by = caller.user_id();
             }
-            link.ended_at = ended.then(clock::now);
+            link.ended_at = ended.then(|| app.now());
             Ok((link.clone(), Change::new()))
         })
         .await
@@ -79,12 +79,12 @@ impl Links<'_> {
 
     /// Hashing a password takes long, so this comes first.
     async fn check_room(self, app: &App, caller: &Identity) -> Result<(), ApiError> {
-        self.prepare(app, caller, |list| Ok(((), self.make_room(list)?))).await.map(drop)
+        self.prepare(app, caller, |list| Ok(((), self.make_room(list, app.now())?))).await.map(drop)
     }
 
     async fn add(self, app: &App, caller: &Identity, link: LinkRecord) -> Result<LinkRecord, ApiError> {
         self.commit(app, caller, |list| {
-            let (change, key) = (self.make_room(list)?, self.key(&link.token));
+            let (change, key) = (self.make_room(list, app.now())?, self.key(&link.token));
             list.push(link.clone());
             let change = match self {
                 Self::Video(permit) => change.put(key, Expect::Absent, &LinkTarget { v: 1, video_id: permit.id() }),
@@ -98,12 +98,12 @@ impl Links<'_> {
         .await
     }
 
-    fn make_room(self, list: &mut Vec<LinkRecord>) -> Result<Change, ApiError> {
+    fn make_room(self, list: &mut Vec<LinkRecord>, now: Timestamp) -> Result<Change, ApiError> {
         let max = match self {
             Self::Video(_) | Self::Collection(_) => LINKS_MAX,
             Self::Stream(_) => STREAM_LINKS_MAX,
         };
-        let Some(ended) = remove_ended(list, max)? else { return Ok(Change::new()) };
+        let Some(ended) = remove_ended(list, max, now)? else { return Ok(Change::new()) };
         Ok(Change::new().delete(self.key(&ended.token), Expect::Anything))
     }
 
@@ -152,9 +152,9 @@ impl Links<'_> {
             Self::Collection(id) => {
                 let before = collections::find(app, id).await?;
                 let mut value = before.value.clone();
-                require_on_collection(caller, Action::Manage, &value)?;
+                require_on_collection(caller, Action::Manage, &value, app.now())?;
                 let list = &mut value.links;
-                let is_live = |link: &&LinkRecord| link.is_live(clock::now());
+                let is_live = |link: &&LinkRecord| link.is_live(app.now());
                 let former: Vec<LinkId> = list.iter().filter(is_live).map(|link| link.id).collect();
                 let (answer, mut change) = edit(list)?;
                 let has_new = list.iter().filter(is_live).any(|link| !former.contains(&link.id));
@@ -175,8 +175,8 @@ impl Links<'_> {
 }
 
 /// If the list is full, removes a link that has ended. Such links are only kept so that people can undo that.
-fn remove_ended(list: &mut Vec<LinkRecord>, max: usize) -> Result<Option<LinkRecord>, ApiError> {
-    let ended = list.iter().position(|link| !link.is_live(clock::now()));
+fn remove_ended(list: &mut Vec<LinkRecord>, max: usize, now: Timestamp) -> Result<Option<LinkRecord>, ApiError> {
+    let ended = list.iter().position(|link| !link.is_live(now));
     links::check_limit(list.len(), max, ended.is_some(), "links", "End one first.")?;
     Ok(ended.filter(|_| list.len() >= max).map(|ended| list.remove(ended)))
 }
@@ -189,7 +189,7 @@ pub(crate) fn link_key(token: &str) -> RecordKey {
 /// Checks the details of a link, and gives it a token.
 async fn new_link(app: &App, caller: &Identity, new: NewShareLink) -> Result<LinkRecord, ApiError> {
     let name = checked_name(new.name.as_deref().unwrap_or_default())?;
-    check_end(new.expires_at)?;
+    check_end(new.expires_at, app.now())?;
     let password_hash = match new.password.as_deref().filter(|password| !password.is_empty()) {
         Some(password) => Some(app.accounts.hash_link_password(password).await?),
         None => None,
@@ -201,7 +201,7 @@ async fn new_link(app: &App, caller: &Identity, new: NewShareLink) -> Result<Lin
         password_hash,
         download: new.download,
         expires_at: new.expires_at,
-        created_at: clock::now(),
+        created_at: app.now(),
         created_by: caller.user_id(),
         ended_at: None,
         quota_bytes: None,
@@ -223,8 +223,8 @@ fn checked_name(name: &str) -> Result<Option<String>, ApiError> {
     Ok((!name.is_empty()).then(|| name.to_owned()))
 }
 
-fn check_end(expires_at: Option<Timestamp>) -> Result<(), ApiError> {
-    if expires_at.is_some_and(|expires_at| expires_at <= clock::now()) {
+fn check_end(expires_at: Option<Timestamp>, now: Timestamp) -> Result<(), ApiError> {
+    if expires_at.is_some_and(|expires_at| expires_at <= now) {
         return Err(ApiError::new(ProblemType::Unprocessable, "`expires_at` is in the past."));
     }
     Ok(())
@@ -234,7 +234,7 @@ fn check_end(expires_at: Option<Timestamp>) -> Result<(), ApiError> {
 pub(crate) async fn open_video(app: &App, token: &str) -> Result<(VideoRecord, LinkRecord), ApiError> {
     let target = app.store.get::<LinkTarget>(&link_key(token)).await?.ok_or_else(no_link)?;
     let video = app.store.video(target.value.video_id).await?.ok_or_else(no_link)?.value;
-    let link = find_live(&video.links, token)?;
+    let link = find_live(&video.links, token, app.now())?;
     if plays(app, &video, &link).await? {
         return Ok((video, link));
     }
@@ -249,31 +249,32 @@ pub(crate) async fn open_video(app: &App, token: &str) -> Result<(VideoRecord, L
 
 /// Returns true if a link of the video, which has not ended, plays it now.
 async fn plays(app: &App, video: &VideoRecord, link: &LinkRecord) -> Result<bool, StoreError> {
-    if video.deleted_at.is_some() || !audience::admits_guests(video, Within::default(), link.id) {
+    if video.deleted_at.is_some() || !audience::admits_guests(video, Within::default(), link.id, app.now()) {
         return Ok(false);
     }
     if video.collection.is_none() {
         return Ok(true);
     }
     let home = app.store.home_of(video).await?;
-    Ok(!app.accounts.is_unentitled(link, |maker| may(maker, Action::Manage, video, home.as_ref())).await?)
+    Ok(!app.accounts.is_unentitled(link, |maker| may(maker, Action::Manage, video, home.as_ref(), app.now())).await?)
 }
 
 /// Finds the collection of a link that works and is in `list`. The caller checks the password.
 pub(crate) async fn open_collection(
     app: &App,
     token: &str,
-    list: fn(&CollectionRecord) -> &[LinkRecord],
+    list: fn(&CollectionRecord, Timestamp) -> &[LinkRecord],
 ) -> Result<(CollectionRecord, LinkRecord), ApiError> {
     let target = app.store.get::<CollectionLinkTarget>(&collection_link_key(token)).await?.ok_or_else(no_link)?;
     let collection = app.store.collection(target.value.collection_id).await?.ok_or_else(no_link)?.value;
-    let link = find_live(if collection.has_ended(clock::now()) { &[] } else { list(&collection) }, token)?;
-    check_maker(app, &link, |maker| may_collection(maker, Action::Manage, &collection)).await?;
+    let now = app.now();
+    let link = find_live(if collection.has_ended(now) { &[] } else { list(&collection, now) }, token, now)?;
+    check_maker(app, &link, |maker| may_collection(maker, Action::Manage, &collection, app.now())).await?;
     Ok((collection, link))
 }
 
-fn find_live(list: &[LinkRecord], token: &str) -> Result<LinkRecord, ApiError> {
-    let link = list.iter().find(|link| link.is_live(clock::now()) && links::is_same_secret(token, &link.token));
+fn find_live(list: &[LinkRecord], token: &str, now: Timestamp) -> Result<LinkRecord, ApiError> {
+    let link = list.iter().find(|link| link.is_live(now) && links::is_same_secret(token, &link.token));
     link.cloned().ok_or_else(no_link)
 }
 

@@ -5,7 +5,7 @@
 
 use triton_accounts::{Identity, links::new_secret, may_manage_stream};
 use triton_api::{
-    LinkId, StreamId, clock,
+    LinkId, StreamId,
     rest::{
         share::{LINKS_MAX, NewShareLink},
         stream::NewStreamLink,
@@ -59,8 +59,8 @@ pub(crate) async fn end(app: &App, caller: &Identity, id: StreamId, link: LinkId
 pub(crate) async fn open(app: &App, token: &str) -> Result<OpenedLink, ApiError> {
     let target = app.store.get::<StreamLinkTarget>(&target_key(token)).await?.ok_or_else(no_link)?;
     let stream = app.store.stream(target.value.stream_id).await?.ok_or_else(no_link)?.value;
-    let link = find_live(&stream.links, token)?;
-    check_maker(app, &link, |maker| may_manage_stream(maker, &stream)).await?;
+    let link = find_live(&stream.links, token, app.now())?;
+    check_maker(app, &link, |maker| may_manage_stream(maker, &stream, app.now())).await?;
     let broadcast = shown_by(app, &link).await?;
     // Its guests would wait forever.
     if broadcast.is_none() && !link.awaits_broadcast() {
@@ -81,8 +81,8 @@ pub(crate) async fn copy_to_new(
     video: &mut VideoRecord,
 ) -> Result<Change, ApiError> {
     let (before, mut change) = (stream.clone(), Change::new());
-    for link in stream.links.iter_mut().filter(|link| link.is_live(clock::now()) && link.awaits_broadcast()) {
-        if !app.accounts.is_unentitled(link, |maker| may_manage_stream(maker, &before)).await? {
+    for link in stream.links.iter_mut().filter(|link| link.is_live(app.now()) && link.awaits_broadcast()) {
+        if !app.accounts.is_unentitled(link, |maker| may_manage_stream(maker, &before, app.now())).await? {
             change = copy(link, video, change)?;
         }
     }
@@ -102,7 +102,7 @@ pub(super) async fn copy_to_running(
     let running = Permit::<Manage>::managed_video(app, caller, id).await?.filter(|video| video.value.is_on_air());
     let Some(before) = running else { return Ok(change) };
     let mut video = before.value.clone();
-    let change = match remove_ended(&mut video.links, LINKS_MAX)? {
+    let change = match remove_ended(&mut video.links, LINKS_MAX, app.now())? {
         Some(ended) => change.delete(link_key(&ended.token), Expect::Anything),
         None => change,
     };
@@ -116,7 +116,7 @@ pub(crate) async fn end_copies(app: &App, links: &[LinkId]) -> Result<(), ApiErr
             let Some(before) = app.store.video(id).await? else { return Ok(((), None)) };
             let mut video = before.value.clone();
             for copy in video.links.iter_mut().filter(|copy| links.contains(&copy.id)) {
-                copy.ended_at.get_or_insert_with(clock::now);
+                copy.ended_at.get_or_insert_with(|| app.now());
             }
             Ok::<_, ApiError>(((), Some(Change::new().put_video(&app.store, &before, &mut video).await?)))
         })
@@ -136,7 +136,7 @@ fn copy(link: &mut LinkRecord, video: &mut VideoRecord, change: Change) -> Resul
 async fn shown_by(app: &App, link: &LinkRecord) -> Result<Option<(VideoRecord, LinkRecord)>, ApiError> {
     let Some(id) = link.broadcast else { return Ok(None) };
     let Some(Stored { value: video, .. }) = app.store.video(id).await? else { return Ok(None) };
-    let copy = video.links.iter().find(|copy| copy.id == link.id && copy.is_live(clock::now()));
+    let copy = video.links.iter().find(|copy| copy.id == link.id && copy.is_live(app.now()));
     let Some(copy) = copy.cloned() else { return Ok(None) };
     Ok(plays(app, &video, &copy).await?.then_some((video, copy)))
 }

@@ -131,7 +131,7 @@ async fn order(
     let piece = EarlyPiece::starting_at(track, number, segments, &others);
     // Another viewer's jump has ended the job. The next jump could do that to a long piece again.
     let piece = if has_lost_job { piece.shortened() } else { piece };
-    let job = JobRecord::new(id, generation, JobKind::Early(piece), JobRecord::VIEWER_PRIORITY);
+    let job = JobRecord::new(id, generation, JobKind::Early(piece), JobRecord::VIEWER_PRIORITY, app.now());
     let mut change = Change::new().require(RecordKey::video(id), Expect::At(video));
     let is_unknown = |first: &u32| *first != number && others.iter().all(|other| other.first != *first);
     for first in piece.rivals().filter(is_unknown) {

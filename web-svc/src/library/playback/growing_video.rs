@@ -5,7 +5,7 @@ use std::{sync::Arc, time::Duration};
 
 use jiff::Timestamp;
 use moka::future::Cache;
-use triton_api::{Generation, VideoId, clock};
+use triton_api::{Generation, VideoId};
 use triton_media::{Growth, Presentation};
 use triton_metadata::store::StoreError;
 
@@ -50,7 +50,7 @@ impl GrowingVideos {
     ) -> Result<Option<Arc<Growing>>, Arc<StoreError>> {
         let build = async {
             let Some(output) = GenerationOutput::of(app, id, generation).await? else { return Ok(None) };
-            let growth = output.growth(since, clock::now());
+            let growth = output.growth(since, app.now());
             let ladder = output.presentation(growth);
             let early = if growth == Growth::Complete { None } else { output.early_presentations(&ladder) };
             Ok(Some(Arc::new(Growing { ladder, early })))

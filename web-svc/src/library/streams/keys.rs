@@ -40,7 +40,7 @@ mod tests {
 
     #[test]
     fn only_the_whole_newest_key_fits() {
-        let mut stream = StreamRecord::new(StreamId::generate(), None);
+        let mut stream = StreamRecord::new(StreamId::generate(), None, jiff::Timestamp::now());
         assert!(!is_key_of("", &stream));
         let (former, newest) = (replace(&mut stream), replace(&mut stream));
         let key = newest.expose();

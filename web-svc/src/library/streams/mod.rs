@@ -44,7 +44,7 @@ pub(crate) async fn create(
     let NewStream { title, visibility, shared_with, collection, live_captions } = new;
     let patch =
         StreamPatch { title: Some(title), visibility, shared_with, collection: Some(collection), live_captions };
-    let mut stream = StreamRecord::new(StreamId::generate(), caller.user_id());
+    let mut stream = StreamRecord::new(StreamId::generate(), caller.user_id(), app.now());
     apply(app, caller, &mut stream, &patch).await?;
     let key = keys::replace(&mut stream);
     app.journal.commit(Change::new().put(RecordKey::stream(stream.id), Expect::Absent, &stream)?).await?;
@@ -236,7 +236,7 @@ pub(crate) async fn check_collection(
 ) -> Result<(), ApiError> {
     let home = find_collection(app, id).await?.ok_or_else(|| no_collection(id))?.value;
     if !may_upload_into(caller, &home) {
-        require_on_collection(caller, Action::Watch, &home)?;
+        require_on_collection(caller, Action::Watch, &home, app.now())?;
         let detail = "Only the owner of the collection, its editors and administrators may upload into it.";
         return Err(caller.refusal(detail));
     }

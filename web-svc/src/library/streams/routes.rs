@@ -6,7 +6,7 @@ use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::LOCATION, uri::Uri};
 use triton_accounts::{Identity, Unaudited, finds, may_manage_stream};
 use triton_api::{
-    Page, StreamId, clock,
+    Page, StreamId,
     rest::stream::{NewStream, Stream, StreamKey, StreamPatch, StreamQuery, route},
 };
 use triton_http::{
@@ -66,7 +66,8 @@ async fn list(
         query.cursor.as_deref().map(str::parse).transpose().map_err(|_| {
             ApiError::bad_request("The cursor is not valid. Use the `next_cursor` of the previous page.")
         })?;
-    let is_of_everybody = may_manage_stream(&caller, &StreamRecord::new(StreamId::generate(), None));
+    let is_of_everybody =
+        may_manage_stream(&caller, &StreamRecord::new(StreamId::generate(), None, app.now()), app.now());
     let mut ids = if is_of_everybody {
         app.store.all_streams().await?
     } else {
@@ -78,7 +79,7 @@ async fn list(
     for id in ids.iter().take(PAGE) {
         // Unlike `get`, `list` leaves out a record that only a newer version can read.
         for (_, stream) in app.store.list::<StreamRecord>(RecordKey::stream(*id).as_str(), 1).await? {
-            if may_manage_stream(&caller, &stream.value) {
+            if may_manage_stream(&caller, &stream.value, app.now()) {
                 items.push(view(&app, &caller, &headers, &stream.value, None).await?);
             }
         }
@@ -225,8 +226,8 @@ async fn view(
     stream: &StreamRecord,
     key: Option<StreamKey>,
 ) -> Result<Stream, StoreError> {
-    let can_manage = may_manage_stream(caller, stream);
-    let home = app.store.home_of(&stream.as_video()).await?;
+    let can_manage = may_manage_stream(caller, stream, app.now());
+    let home = app.store.home_of(&stream.as_video(app.now())).await?;
     let video = match stream.video {
         Some(id) => visible_video(app, caller, id).await?,
         None => None,
@@ -245,7 +246,7 @@ async fn view(
         title: stream.title.clone(),
         visibility: stream.visibility,
         shared_with: if can_manage { Some(people::names(app, People::of(&stream.access)).await?) } else { None },
-        collection: home.filter(|home| finds(caller, home)).map(|home| home.id),
+        collection: home.filter(|home| finds(caller, home, app.now())).map(|home| home.id),
         owner: people::owner_name(app, caller, &stream.access).await?,
         live_captions: stream.live_captions,
         can_manage,
@@ -255,7 +256,7 @@ async fn view(
         key,
         is_live: video.as_ref().is_some_and(|video| video.is_on_air()),
         video: video.map(|video| video.id),
-        closed_until: stream.closed_until(last.as_ref(), clock::now()).filter(|_| can_manage),
+        closed_until: stream.closed_until(last.as_ref(), app.now()).filter(|_| can_manage),
         last_refusal: stream.last_refusal.clone().filter(|_| can_manage),
         created_at: stream.created_at,
     })

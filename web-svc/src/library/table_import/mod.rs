@@ -71,14 +71,14 @@ impl Import<'_> {
         };
         let before = &stored.value;
         // A creator may have given the video away since.
-        if Permit::of_owner(self.caller, before).is_err() {
+        if Permit::of_owner(self.caller, before, self.app.now()).is_err() {
             return Ok((ImportedRow { video_id: Some(before.id), ..ImportedRow::default() }, None));
         }
         let mut draft = Draft::of(before, self.request.dry_run);
         self.apply(row, &mut draft).await?;
         let Draft { mut video, mut progress, mut result, .. } = draft;
-        if before.is_left_to_import() {
-            progress.leave(before, &video);
+        if before.is_left_to_import(self.app.now()) {
+            progress.leave(before, &video, self.app.now());
         }
         result.video_id = Some(video.id);
         result.captions.clone_from(&progress.captions);
@@ -95,7 +95,7 @@ impl Import<'_> {
 
     /// The result that a row will have after its upload.
     async fn preview(&self, row: &TableRow) -> Result<ImportedRow, ApiError> {
-        let mut video = VideoRecord::uploading(VideoId::generate(), self.caller.user_id(), "");
+        let mut video = VideoRecord::uploading(VideoId::generate(), self.caller.user_id(), "", self.app.now());
         video.visibility = Visibility::Private;
         let mut draft = Draft::of(&video, true);
         self.apply(row, &mut draft).await?;

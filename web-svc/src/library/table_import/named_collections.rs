@@ -70,7 +70,7 @@ impl Import<'_> {
             let change = remember(collection.id)?;
             return Ok(((collection, false), Some(change)));
         }
-        let mut collection = CollectionRecord::new(CollectionId::generate(), owner);
+        let mut collection = CollectionRecord::new(CollectionId::generate(), owner, self.app.now());
         title.clone_into(&mut collection.title);
         collection.visibility = video.visibility;
         collection.access.groups.clone_from(&video.access.groups);

@@ -85,7 +85,7 @@ async fn found_by(app: &App, caller: &Identity, old_id: &str) -> Result<Option<V
     let Some(target) = app.store.get::<LinkTarget>(&RecordKey::old_id(old_id)).await? else { return Ok(None) };
     let Some(Stored { value: video, .. }) = app.store.video(target.value.video_id).await? else { return Ok(None) };
     let mut collections = app.store.collections_of(&video).await?;
-    collections.home.take_if(|home| !may_know_id(caller, home));
-    collections.borrowers.retain(|borrower| may_know_id(caller, borrower));
-    Ok((video.deleted_at.is_none() && may_find(caller, &video, &collections)).then_some(video.id))
+    collections.home.take_if(|home| !may_know_id(caller, home, app.now()));
+    collections.borrowers.retain(|borrower| may_know_id(caller, borrower, app.now()));
+    Ok((video.deleted_at.is_none() && may_find(caller, &video, &collections, app.now())).then_some(video.id))
 }

@@ -45,7 +45,7 @@ impl Import<'_> {
         progress.fingerprint = progress.fingerprint.or(row.fingerprint);
         progress.add_captions(&row.captions);
         let due = due_cells(row, progress);
-        if draft.video.is_left_to_import() {
+        if draft.video.is_left_to_import(self.app.now()) {
             self.check_meant(row, draft, due != TableRow::default()).await?;
             self.apply_owner(row, draft).await?;
             self.apply_audience(&due_cells(row, &draft.progress), draft).await?;

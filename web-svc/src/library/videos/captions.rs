@@ -65,7 +65,7 @@ impl NewCaption {
                 return Box::pin(self.add_moved(app, value, &record)).await;
             }
             if former.as_ref() != Some(&record) {
-                value.apply(Event::Captioned(record))?;
+                value.apply(Event::Captioned(record), app.now())?;
             }
             if same_text.is_none() {
                 store_blob(app, value.id, BlobSet::Caption(file), self.text.clone()).await?;
@@ -92,7 +92,7 @@ impl NewCaption {
         if blobs.iter().any(|(_, text)| text.len() as u64 > STORED_BYTES_MAX) {
             return Err(ApiError::new(ProblemType::TooLarge, "The texts are too long to move them with the cuts."));
         }
-        video.apply(Event::VersionCaptioned(moved))?;
+        video.apply(Event::VersionCaptioned(moved), app.now())?;
         for (record, text) in blobs {
             store_blob(app, video.id, BlobSet::Caption(record.file), text.into()).await?;
         }
@@ -110,7 +110,7 @@ pub(crate) async fn delete(
 ) -> Result<(), ApiError> {
     let deleted = lifecycle::edit(app, permit.id(), async |Stored { mut value, .. }| {
         let etag = etag(&value, language);
-        value.apply(Event::CaptionsDeleted(language.clone()))?;
+        value.apply(Event::CaptionsDeleted(language.clone()), app.now())?;
         check(etag).map(|()| value)
     });
     deleted.await.map(drop)

@@ -48,14 +48,17 @@ impl JobSummaries {
     /// The summary of a video. Requests that arrive together share one reading.
     pub(crate) async fn of(&self, store: &Store, video: &VideoRecord) -> Result<JobSummary, Arc<StoreError>> {
         if !matches!(video.state, VideoState::Queued | VideoState::Processing) {
-            return Ok(JobSummary { waiting_for: api_view::waiting_for(video, &[]), ..JobSummary::default() });
+            return Ok(JobSummary {
+                waiting_for: api_view::waiting_for(video, &[], store.now()),
+                ..JobSummary::default()
+            });
         }
         let read = async {
             let began = Instant::now();
             let rows = store.jobs_of(video.id, video.generation).await?;
             let jobs: Vec<_> = rows.into_iter().map(|(_, job)| job.value).collect();
             let age_max = AGE_MAX_PER_JOB.saturating_mul(jobs.len().try_into().unwrap_or(u32::MAX)).min(AGE_MAX);
-            let (progress, waiting_for) = (api_view::progress(&jobs), api_view::waiting_for(video, &jobs));
+            let (progress, waiting_for) = (api_view::progress(&jobs), api_view::waiting_for(video, &jobs, store.now()));
             Ok((JobSummary { progress, waiting_for, age_max }, began))
         };
         let (summary, _) = Box::pin(self.0.try_get_with((video.id, video.generation, video.state), read)).await?;

@@ -26,7 +26,7 @@ use crate::{
 /// Queues the first reading of a video that has just been encoded.
 pub(crate) fn queue(app: &App, video: &mut VideoRecord, plan: &Plan) -> Result<(), Refusal> {
     if video.slides.is_none() && !plan.info.video.is_waveform && check_possible(app).is_ok() {
-        video.apply(Event::SlidesQueued { is_requested: false })?;
+        video.apply(Event::SlidesQueued { is_requested: false }, app.now())?;
     }
     Ok(())
 }
@@ -35,7 +35,7 @@ pub(crate) fn queue(app: &App, video: &mut VideoRecord, plan: &Plan) -> Result<(
 pub(crate) async fn start(app: &App, permit: &Permit<Manage>) -> Result<(), ApiError> {
     check_possible(app)?;
     let edited = lifecycle::edit(app, permit.id(), async |Stored { mut value, .. }| {
-        value.apply(Event::SlidesQueued { is_requested: true })?;
+        value.apply(Event::SlidesQueued { is_requested: true }, app.now())?;
         if value.state == VideoState::Failed {
             let detail = "The video could not be processed. Process it again first.";
             return Err(ApiError::new(ProblemType::Conflict, detail));

@@ -1,7 +1,7 @@
 //! Starts the transcription of a video.
 
 use triton_api::{
-    Language, ProblemType, Refusal, clock,
+    Language, ProblemType, Refusal,
     rest::{
         feature::Feature,
         transcription::{NewTranscription, SPOKEN_LANGUAGES, Transcription},
@@ -22,7 +22,7 @@ use crate::{
 pub(crate) fn queue_for_upload(app: &App, video: &mut VideoRecord, may_have_sound: bool) -> Result<(), Refusal> {
     let is_possible = app.membership.has_speech() && app.membership.require(Feature::Transcription).is_ok();
     if is_possible && may_have_sound && video.captions.iter().all(CaptionRecord::is_description) {
-        video.apply(Event::TranscriptionRequested(Occasion::Upload, None))?;
+        video.apply(Event::TranscriptionRequested(Occasion::Upload, None), app.now())?;
     }
     Ok(())
 }
@@ -36,11 +36,11 @@ pub(crate) async fn start(
     let (id, language) = (permit.id(), request.language.as_deref().map(spoken_language).transpose()?);
     let occasion = if request.background { Occasion::Background } else { Occasion::Request };
     lifecycle::edit(app, id, async |Stored { mut value, .. }| {
-        value.apply(Event::TranscriptionRequested(occasion, language.clone()))?;
+        value.apply(Event::TranscriptionRequested(occasion, language.clone()), app.now())?;
         check(app, &value, language.as_ref()).await.map(|()| value)
     })
     .await?;
-    Ok(TranscriptionRecord::queued(occasion, language, clock::now()).view(0))
+    Ok(TranscriptionRecord::queued(occasion, language, app.now()).view(0))
 }
 
 fn spoken_language(tag: &str) -> Result<Language, ApiError> {

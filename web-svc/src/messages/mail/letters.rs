@@ -7,7 +7,7 @@ use triton_accounts::{
     may_collection,
     records::UserRecord,
 };
-use triton_api::{CollectionId, InvitationId, LinkId, UserId, clock, rest::mail::route};
+use triton_api::{CollectionId, InvitationId, LinkId, UserId, rest::mail::route};
 use triton_http::{ApiError, PublicUrl};
 use triton_metadata::store::NoticeWindow;
 
@@ -50,7 +50,7 @@ impl Writer<'_> {
             None => texts.text("mail-invitation", &[("site", self.site.into())]),
         };
         let button = self.button(texts.text("mail-invitation-button", &[]), &path);
-        mail.blocks = vec![Block::Text(opening), button, end_of_link(texts, invitation.expires_at)];
+        mail.blocks = vec![Block::Text(opening), button, end_of_link(texts, invitation.expires_at, self.app.now())];
         Ok(Some(mail))
     }
 
@@ -64,7 +64,7 @@ impl Writer<'_> {
         mail.subject = texts.text("mail-password-subject", &[("site", self.site.into())]);
         let opening = texts.text("mail-password", &[("site", self.site.into()), ("name", user.name.as_str().into())]);
         let button = self.button(texts.text("mail-password-button", &[]), &path);
-        mail.blocks.extend([Block::Text(opening), button, end_of_link(texts, link.expires_at)]);
+        mail.blocks.extend([Block::Text(opening), button, end_of_link(texts, link.expires_at, self.app.now())]);
         Ok(Some(mail))
     }
 
@@ -111,7 +111,8 @@ impl Writer<'_> {
     ) -> Result<Option<Mail>, ApiError> {
         let Some((user, identity)) = self.reader(person).await? else { return Ok(None) };
         let collection = self.app.store.collection(id).await?.map(|stored| stored.value);
-        let collection = collection.filter(|one| !one.is_archived && may_collection(&identity, Action::Watch, one));
+        let collection =
+            collection.filter(|one| !one.is_archived && may_collection(&identity, Action::Watch, one, self.app.now()));
         let (Some(to), Some(collection), false) = (&user.email, collection, user.unsubscribed) else { return Ok(None) };
         let sender = self.active(by).await?;
         let mut mail = greeting(to, &user, catalogue_of(sender.as_ref()));
@@ -122,7 +123,9 @@ impl Writer<'_> {
         let mut placeholders = vec![("by", by), ("collection", title)];
         let (opening, label) = if let Some(assignment) = assignment {
             let Some(link) = collection.assignment(assignment) else { return Ok(None) };
-            if !collection.shows_assignment(link) || hand_ins::done_by(self.app, &identity).await?.contains(&link.id) {
+            if !collection.shows_assignment(link, self.app.now())
+                || hand_ins::done_by(self.app, &identity).await?.contains(&link.id)
+            {
                 return Ok(None);
             }
             placeholders.push(("assignment", collection.title_of_assignment(link)));
@@ -182,7 +185,7 @@ impl Writer<'_> {
         Ok(self
             .active(Some(person))
             .await?
-            .filter(|user| !user.may_have_left())
+            .filter(|user| !user.may_have_left(self.app.now()))
             .zip(self.app.accounts.identity_of(person).await?))
     }
 }
@@ -211,7 +214,7 @@ fn greeting(to: &str, user: &UserRecord, guess: &'static Catalogue) -> Mail {
 }
 
 /// The reader's time zone is unknown, so a date could be wrong by a day.
-fn end_of_link(catalogue: &Catalogue, expires_at: Timestamp) -> Block {
-    let days = (clock::now().duration_until(expires_at).as_hours() + 1) / 24;
+fn end_of_link(catalogue: &Catalogue, expires_at: Timestamp, now: Timestamp) -> Block {
+    let days = (now.duration_until(expires_at).as_hours() + 1) / 24;
     Block::Text(catalogue.text("mail-link-end", &[("days", days.max(1).into())]))
 }

@@ -14,10 +14,10 @@ pub(crate) mod trouble;
 
 use std::time::Duration;
 
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 use serde::Deserialize as _;
 use triton_accounts::mail::{Letter, WAITING_MAILS_MAX};
-use triton_api::{UserId, clock, rest::feature::Feature};
+use triton_api::{UserId, rest::feature::Feature};
 use triton_http::ApiError;
 use triton_metadata::{journal::Change, store::NoticeWindow};
 use triton_records::OutboxRecord;
@@ -41,8 +41,8 @@ pub(crate) fn sends_notices(app: &App) -> bool {
     app.accounts.sends_mail() && app.membership.require(Feature::Outbox).is_ok()
 }
 
-pub(crate) fn notices_letter(person: UserId, window: &NoticeWindow) -> OutboxRecord {
-    Letter::Notices { person, window: window.clone() }.record()
+pub(crate) fn notices_letter(person: UserId, window: &NoticeWindow, now: Timestamp) -> OutboxRecord {
+    Letter::Notices { person, window: window.clone() }.record(now)
 }
 
 pub(crate) async fn deliver(app: &App, message: &OutboxRecord) -> Result<Attempt, ApiError> {
@@ -79,7 +79,7 @@ async fn failed(app: &App, message: &OutboxRecord, failure: &Failure) -> Result<
         _ => Outcome::Failed,
     };
     let earlier = Trouble::read(&app.store).await?;
-    let trouble = Trouble::after(earlier.as_ref(), failure, message.attempts > 0, clock::now());
+    let trouble = Trouble::after(earlier.as_ref(), failure, message.attempts > 0, app.now());
     Ok(Attempt { outcome, change: trouble.save()? })
 }
 
@@ -93,7 +93,7 @@ async fn unpack(app: &App, bundle: &OutboxRecord, letters: &[Letter]) -> Result<
     let not_before = bundle.not_before - SignedDuration::from_mins(1);
     let mut change = Change::new();
     for letter in letters {
-        change = change.with_message(&OutboxRecord { not_before, ..letter.record() })?;
+        change = change.with_message(&OutboxRecord { not_before, ..letter.record(app.now()) })?;
     }
     Ok(Attempt { outcome: Outcome::Delivered, change })
 }

@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use jiff::SignedDuration;
 use triton_accounts::{Action, Identity, mail::Letter, may_find, records::UserRecord};
 use triton_api::{
-    CollectionId, LinkId, ProblemType, UserId, VideoId, clock,
+    CollectionId, LinkId, ProblemType, UserId, VideoId,
     rest::{feature::Feature, mail::Reminded},
 };
 use triton_http::ApiError;
@@ -40,7 +40,7 @@ pub(crate) async fn remind(
         return Err(ApiError::new(ProblemType::Conflict, "This collection does not record who has watched."));
     }
     let playing = playing(app, collection.id, videos).await?;
-    if collection.is_archived || collection.has_ended(clock::now()) || playing.is_empty() {
+    if collection.is_archived || collection.has_ended(app.now()) || playing.is_empty() {
         return Err(ApiError::new(ProblemType::Conflict, "This collection has nothing that its audience can watch."));
     }
     app.membership.require(Feature::Outbox)?;
@@ -58,7 +58,7 @@ pub(crate) async fn remind_to_hand_in(
     collection: &CollectionRecord,
     id: LinkId,
 ) -> Result<Reminded, ApiError> {
-    if !collection.shows_assignment(collection.assignment(id).ok_or_else(no_assignment)?) {
+    if !collection.shows_assignment(collection.assignment(id).ok_or_else(no_assignment)?, app.now()) {
         let detail = "This assignment is closed, or the collection does not show it. Change that first.";
         return Err(ApiError::new(ProblemType::Conflict, detail));
     }
@@ -102,7 +102,7 @@ async fn playing(app: &App, collection: CollectionId, videos: &[VideoId]) -> Res
     let mut edited = Vec::new();
     for id in videos {
         let Some(Stored { value: video, .. }) = app.store.video(*id).await? else { continue };
-        let is_admitted = audience::of_viewers(&video, collection).is_some_and(|one| one.holds_at(clock::now()));
+        let is_admitted = audience::of_viewers(&video, collection).is_some_and(|one| one.holds_at(app.now()));
         if is_admitted && video.published.is_some() {
             if video.only_viewers().is_none() {
                 return Ok(vec![video]);
@@ -126,7 +126,7 @@ async fn without_waiting(
     let mut watchers = Vec::new();
     for user in people {
         let Some(person) = app.accounts.identity_of(user.id).await? else { continue };
-        if playing.iter().any(|video| may_find(&person, video, Within::only(collection))) {
+        if playing.iter().any(|video| may_find(&person, video, Within::only(collection), app.now())) {
             watchers.push(user);
         }
     }
@@ -146,8 +146,8 @@ async fn with_time_of_reminder(
 ) -> Result<Change, ApiError> {
     let before = app.store.collection(id).await?.ok_or_else(|| no_collection(id))?;
     let mut collection = before.value.clone();
-    require_on_collection(caller, Action::Manage, &collection)?;
-    let now = clock::now();
+    require_on_collection(caller, Action::Manage, &collection, app.now())?;
+    let now = app.now();
     let (subject, reminded_at) = match assignment {
         Some(id) => {
             let link = collection.hand_in_links.iter_mut().find(|link| link.id == id).ok_or_else(no_assignment)?;
@@ -177,9 +177,9 @@ fn with_reminders(
     let letters: Vec<Letter> =
         mailed.map(|user| Letter::Reminder { person: user.id, collection, assignment, by }).collect();
     for letters in letters.chunks(Letter::BUNDLED_MAX) {
-        change = change.with_message(&Letter::Bundle { letters: letters.to_vec() }.record())?;
+        change = change.with_message(&Letter::Bundle { letters: letters.to_vec() }.record(app.now()))?;
     }
     let kind = if assignment.is_some() { NoticeKind::AssignmentReminder } else { NoticeKind::Reminder };
-    let notice = NoticeEntry::new(kind, people.iter().map(|user| Recipient::Person(user.id)));
-    change.with_notices(vec![NoticeEntry { by, collection: Some(collection), assignment, ..notice }])
+    let notice = NoticeEntry::new(kind, people.iter().map(|user| Recipient::Person(user.id)), app.now());
+    change.with_notices(vec![NoticeEntry { by, collection: Some(collection), assignment, ..notice }], app.now())
 }

@@ -18,7 +18,7 @@ use lettre::{
     },
 };
 use tokio::time::{Instant, timeout};
-use triton_api::clock;
+use triton_http::Clock;
 
 use super::{
     failure::{Failure, FailureKind, Step},
@@ -38,6 +38,7 @@ pub(crate) struct Smtp {
     /// The host name with which this installation greets the server.
     pub(crate) own_name: String,
     pub(crate) idle: Mutex<Option<IdleConnection>>,
+    pub(crate) clock: Clock,
 }
 
 /// Only an encrypted connection can have a password.
@@ -85,7 +86,7 @@ impl Smtp {
 
     /// Closes the connection if no further mail has come.
     pub(crate) async fn close_if_idle(&self) {
-        let idle = self.idle().take_if(|idle| idle.since + IDLE_MAX <= clock::instant());
+        let idle = self.idle().take_if(|idle| idle.since + IDLE_MAX <= self.clock.instant());
         if let Some(IdleConnection { mut connection, .. }) = idle {
             timeout(QUIT_TIMEOUT, connection.quit()).await.ok();
         }
@@ -109,7 +110,7 @@ impl Smtp {
             Err(_) => false,
         };
         if is_reusable {
-            *self.idle() = Some(IdleConnection { connection, since: clock::instant() });
+            *self.idle() = Some(IdleConnection { connection, since: self.clock.instant() });
         }
         result
     }

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
-use triton_api::clock;
 use triton_metadata::{
     journal::{Change, Expect, JournalError},
     store::{Store, StoreError},
@@ -44,7 +43,7 @@ impl Trouble {
 
     /// The trouble that administrators need to know, with the number of waiting mails.
     pub(crate) async fn shown(store: &Store) -> Result<Option<(Self, u32)>, StoreError> {
-        let now = clock::now();
+        let now = store.now();
         let is_shown = |trouble: &Self| trouble.shown_from <= now && trouble.is_recent(now);
         let Some(trouble) = Self::read(store).await?.filter(is_shown) else {
             return Ok(None);
@@ -94,9 +93,9 @@ impl Trouble {
 /// other flags tries at once.
 pub(crate) async fn wait_out(store: &Store) {
     while let Ok(Some(trouble)) = Trouble::read(store).await
-        && clock::now() < trouble.next_attempt_at
+        && store.now() < trouble.next_attempt_at
     {
-        clock::sleep(CHECK_INTERVAL).await;
+        store.clock().sleep(CHECK_INTERVAL).await;
     }
 }
 

@@ -9,7 +9,7 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use triton_api::{UserId, clock, rest::mail::MailNotices};
+use triton_api::{UserId, rest::mail::MailNotices};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Change, Expect},
@@ -89,7 +89,7 @@ impl NoticeMailer {
 
     async fn advance(&mut self, round: Round) -> Result<(), ApiError> {
         let (app, key) = (&self.app, RecordKey::notice_mails(round.name()));
-        let now = NoticeMark { revision: app.store.revision().await?.get().cast_signed(), at: clock::now() };
+        let now = NoticeMark { revision: app.store.revision().await?.get().cast_signed(), at: self.app.now() };
         let stored = app.store.get::<Progress>(&key).await?;
         let expect = Expect::unchanged(stored.as_ref());
         let Some(Progress { mark, open }) = stored.map(|stored| stored.value) else {
@@ -118,7 +118,7 @@ impl NoticeMailer {
             last = Some(person);
             let Some(identity) = app.accounts.identity_of(person).await? else { continue };
             if !reading::within(app, &identity, &window, Catalogue::english()).await?.is_empty() {
-                change = change.with_message(&mail::notices_letter(person, &window))?;
+                change = change.with_message(&mail::notices_letter(person, &window, self.app.now()))?;
                 mails += 1;
             }
         }

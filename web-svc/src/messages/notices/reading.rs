@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use jiff::{Timestamp, civil::Date, tz::TimeZone};
 use triton_accounts::{Action, Identity, list_viewer, may, may_borrowed, may_collection, may_find};
 use triton_api::{
-    CollectionId, CommentId, LinkId, UserId, VideoId, clock,
+    CollectionId, CommentId, LinkId, UserId, VideoId,
     rest::{
         notice::{NOTICES_MAX, Notice},
         video::VideoState,
@@ -34,7 +34,7 @@ pub(super) async fn current(
     only_unread: bool,
     catalogue: &Catalogue,
 ) -> Result<Vec<Notice>, ApiError> {
-    let (now, Some(person)) = (clock::now(), caller.viewer_id()) else { return Ok(Vec::new()) };
+    let (now, Some(person)) = (app.now(), caller.viewer_id()) else { return Ok(Vec::new()) };
     let read_at = entries::saved_by(app, person).await?.notices_read_at.filter(|_| only_unread);
     let floor = (now - NOTICES_KEPT_FOR).max(read_at.unwrap_or(Timestamp::UNIX_EPOCH));
     let window =
@@ -81,7 +81,7 @@ pub(crate) async fn within(
     }
     let finish = |(topic, mut notice): (Topic, Notice)| {
         notice.path = texts::path(topic.kind, &notice);
-        notice.text = texts::sentence(topic.kind, &notice, catalogue);
+        notice.text = texts::sentence(topic.kind, &notice, catalogue, app.now());
         notice
     };
     Ok(list.notices.into_iter().take(NOTICES_MAX).map(finish).collect())
@@ -229,11 +229,11 @@ impl List<'_> {
             self.done = Some(hand_ins::done_by(self.app, self.caller).await?);
         }
         let holds = entry.kind != NoticeKind::Unknown
-            && collection.shows_assignment(link)
+            && collection.shows_assignment(link, self.app.now())
             && entry.deadline.is_none_or(|date| link.expires_at == Some(date))
             && self.done.as_ref().is_some_and(|done| !done.contains(&id))
-            && hand_ins::finds_links(self.caller, collection)
-            && !may_collection(self.caller, Action::Manage, collection);
+            && hand_ins::finds_links(self.caller, collection, self.app.now())
+            && !may_collection(self.caller, Action::Manage, collection, self.app.now());
         Ok(holds.then(|| Notice {
             assignment: Some(collection.title_of_assignment(link).to_owned()),
             path: hand_ins::page_path(link),
@@ -250,22 +250,28 @@ impl List<'_> {
     ) -> Result<bool, ApiError> {
         let is_at_home = collection.is_some_and(|collection| video.collection == Some(collection.id));
         Ok(match (kind, collection) {
-            (NoticeKind::HandIn, _) => is_at_home && may(self.caller, Action::Manage, video, collection),
+            (NoticeKind::HandIn, _) => {
+                is_at_home && may(self.caller, Action::Manage, video, collection, self.app.now())
+            }
             (NoticeKind::Failed, _) => {
                 let home = self.app.store.home_of(video).await?;
-                video.state == VideoState::Failed && may(self.caller, Action::Watch, video, home.as_ref())
+                video.state == VideoState::Failed
+                    && may(self.caller, Action::Watch, video, home.as_ref(), self.app.now())
             }
             (NoticeKind::NewVideo | NoticeKind::Broadcast, Some(collection)) => {
-                let is_shown = audience::of_viewers(video, collection.id).is_some_and(|one| one.holds_at(clock::now()));
+                let is_shown =
+                    audience::of_viewers(video, collection.id).is_some_and(|one| one.holds_at(self.app.now()));
                 let is_admitted_at_home =
-                    is_at_home && is_shown && may(self.caller, Action::Watch, video, Some(collection));
-                let admits = is_admitted_at_home || may_borrowed(self.caller, video, collection);
-                admits && !collection.is_archived && may_find(self.caller, video, Within::only(collection))
+                    is_at_home && is_shown && may(self.caller, Action::Watch, video, Some(collection), self.app.now());
+                let admits = is_admitted_at_home || may_borrowed(self.caller, video, collection, self.app.now());
+                admits
+                    && !collection.is_archived
+                    && may_find(self.caller, video, Within::only(collection), self.app.now())
             }
             (NoticeKind::Shared | NoticeKind::Broadcast, None) => {
                 self.is_among(&video.access.users, &video.access.groups)
-                    && may(self.caller, Action::Watch, video, None)
-                    && (video.only_viewers().is_none() || may_find(self.caller, video, None))
+                    && may(self.caller, Action::Watch, video, None, self.app.now())
+                    && (video.only_viewers().is_none() || may_find(self.caller, video, None, self.app.now()))
             }
             _ => false,
         })
@@ -273,8 +279,9 @@ impl List<'_> {
 
     fn holds_for_collection(&self, entry: &NoticeEntry, collection: &CollectionRecord) -> bool {
         let CollectionRecord { access, editors, .. } = collection;
-        let manages = may_collection(self.caller, Action::Manage, collection);
-        let is_ahead = |time: Option<Timestamp>| time == entry.deadline && time.is_some_and(|time| time > clock::now());
+        let manages = may_collection(self.caller, Action::Manage, collection, self.app.now());
+        let is_ahead =
+            |time: Option<Timestamp>| time == entry.deadline && time.is_some_and(|time| time > self.app.now());
         match entry.kind {
             NoticeKind::Shared => {
                 let is_named =
@@ -306,7 +313,7 @@ impl List<'_> {
             return Ok(known.clone());
         }
         let found = self.app.store.collection(id).await?.map(|collection| collection.value);
-        let found = found.filter(|collection| may_collection(self.caller, Action::Watch, collection));
+        let found = found.filter(|collection| may_collection(self.caller, Action::Watch, collection, self.app.now()));
         Ok(self.collections.entry(id).or_insert(found).clone())
     }
 }

@@ -3,10 +3,7 @@
 use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode};
 use triton_accounts::{Identity, Unaudited};
-use triton_api::{
-    clock,
-    rest::notice::{NoticeQuery, Notices, ReadNotices, route},
-};
+use triton_api::rest::notice::{NoticeQuery, Notices, ReadNotices, route};
 use triton_http::{
     ApiError,
     request::extract::{Json, Query},
@@ -59,7 +56,7 @@ async fn mark_read(
     Viewer(person): Viewer,
     Json(ReadNotices { until }): Json<ReadNotices>,
 ) -> Result<impl IntoResponse, ApiError> {
-    let now = clock::now();
+    let now = app.now();
     entries::set_notices_read(&app, person, until.unwrap_or(now).min(now)).await?;
     Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
 }

@@ -1,7 +1,7 @@
 //! The sentence and the page of each notice. The bell, mails and `tritonctl` all show these.
 
 use jiff::Timestamp;
-use triton_api::{clock, rest::notice::Notice};
+use triton_api::rest::notice::Notice;
 use triton_records::{CollectionRecord, NoticeEntry, NoticeKind};
 
 use crate::base::catalogue::Catalogue;
@@ -44,7 +44,7 @@ pub(super) fn path(kind: NoticeKind, notice: &Notice) -> String {
     }
 }
 
-pub(super) fn sentence(kind: NoticeKind, notice: &Notice, catalogue: &Catalogue) -> String {
+pub(super) fn sentence(kind: NoticeKind, notice: &Notice, catalogue: &Catalogue, now: Timestamp) -> String {
     let key = match kind {
         NoticeKind::NewVideo => "notice-new-video",
         NoticeKind::Broadcast => "notice-live",
@@ -71,14 +71,14 @@ pub(super) fn sentence(kind: NoticeKind, notice: &Notice, catalogue: &Catalogue)
         ("by", by.into()),
         ("assignment", notice.assignment.as_deref().unwrap_or_default().into()),
         ("count", notice.count.into()),
-        ("days", notice.deadline.map_or(0, days_until).into()),
+        ("days", notice.deadline.map_or(0, |deadline| days_until(deadline, now)).into()),
         ("finding", finding.unwrap_or_default().into()),
     ];
     catalogue.text(key, &placeholders)
 }
 
 /// Returns 0 for less than a day. The reader's time zone is unknown here, so a date could be wrong by a day.
-fn days_until(deadline: Timestamp) -> i64 {
-    let hours = clock::now().duration_until(deadline).as_hours();
+fn days_until(deadline: Timestamp, now: Timestamp) -> i64 {
+    let hours = now.duration_until(deadline).as_hours();
     if hours < 24 { 0 } else { (hours + 12) / 24 }
 }

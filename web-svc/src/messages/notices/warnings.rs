@@ -2,7 +2,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
-use triton_api::{clock, rest::health::Finding};
+use triton_api::rest::health::Finding;
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect},
@@ -40,7 +40,7 @@ pub(super) async fn current(app: &App, code: &str) -> Result<Option<Finding>, St
 pub(crate) async fn update(app: &App, findings: &[Finding]) -> Result<(), ApiError> {
     let stored = app.store.get::<Told>(&RecordKey::warnings()).await?;
     let (expect, before) = (Expect::unchanged(stored.as_ref()), stored.map(|told| told.value).unwrap_or_default());
-    let (now, mut after, mut notices) = (clock::now(), before.clone(), Vec::new());
+    let (now, mut after, mut notices) = (app.now(), before.clone(), Vec::new());
     let urgent: Vec<&Finding> = findings.iter().filter(|finding| finding.severity.needs_attention()).collect();
     after.warnings.retain(|known| known.told_at + if known.is_over { QUIET_FOR } else { REPEATED_AFTER } > now);
     for known in &mut after.warnings {
@@ -49,12 +49,14 @@ pub(crate) async fn update(app: &App, findings: &[Finding]) -> Result<(), ApiErr
     for finding in urgent {
         if after.warnings.iter().all(|known| known.finding.code != finding.code) {
             after.warnings.push(Warning { finding: finding.clone(), told_at: now, is_over: false });
-            let notice = NoticeEntry::new(NoticeKind::Warning, [Recipient::Administrators]);
+            let notice = NoticeEntry::new(NoticeKind::Warning, [Recipient::Administrators], app.now());
             notices.push(NoticeEntry { finding: Some(finding.code.clone()), ..notice });
         }
     }
     if after != before {
-        app.journal.commit(Change::new().put(RecordKey::warnings(), expect, &after)?.with_notices(notices)?).await?;
+        app.journal
+            .commit(Change::new().put(RecordKey::warnings(), expect, &after)?.with_notices(notices, app.now())?)
+            .await?;
     }
     Ok(())
 }

@@ -22,7 +22,7 @@ pub(super) async fn pass_on(app: &App, message: &OutboxRecord) -> Result<Attempt
         for webhook in to {
             let receiver = webhook.to_string();
             if app.store.waiting_messages(&receiver).await?.0 < WAITING_MAX {
-                change = change.with_message(&OutboxRecord::new(&receiver, body.clone()))?;
+                change = change.with_message(&OutboxRecord::new(&receiver, body.clone(), app.now()))?;
             } else {
                 tracing::warn!(%webhook, "too many events wait for this webhook, so a new one is dropped");
                 count(&receiver, Outcome::Dropped);

@@ -12,7 +12,7 @@ use std::{collections::HashMap, time::Duration};
 use jiff::SignedDuration;
 use tokio::{sync::broadcast, time::sleep};
 use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
-use triton_api::{RecordKind, clock};
+use triton_api::RecordKind;
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Change, Expect, JournalError},
@@ -72,7 +72,7 @@ impl BackgroundWork for &mut Courier {
             smtp.close_if_idle().await;
         }
         self.queues.retain(|_, queue| !queue.is_finished());
-        let receivers = self.app.store.due_receivers(clock::now()).await;
+        let receivers = self.app.store.due_receivers(self.app.now()).await;
         for receiver in
             receivers.inspect_err(|error| tracing::warn!(%error, "cannot read the outbox")).unwrap_or_default()
         {
@@ -92,7 +92,7 @@ async fn serve(app: App, receiver: String) {
             Ok(Some(Outcome::Failed | Outcome::NotTried)) => {}
             Err(error) => tracing::warn!(receiver, ?error, "cannot work on the outbox; trying again"),
         }
-        app.shutdown.run_until_cancelled(clock::sleep(QUEUE_PAUSE)).await;
+        app.shutdown.run_until_cancelled(app.clock().sleep(QUEUE_PAUSE)).await;
         if receiver == OutboxRecord::MAIL {
             app.shutdown.run_until_cancelled(mail::trouble::wait_out(&app.store)).await;
         }
@@ -104,11 +104,11 @@ async fn deliver_next(app: &App, receiver: &str) -> Result<Option<Outcome>, ApiE
     if app.journal.obstacle().is_some() {
         return Ok(Some(Outcome::Failed));
     }
-    let Some(Stored { value: mut message, revision }) = app.store.due_message(receiver, clock::now()).await? else {
+    let Some(Stored { value: mut message, revision }) = app.store.due_message(receiver, app.now()).await? else {
         return Ok(None);
     };
     let attempt = match receiver {
-        _ if message.expires_at <= clock::now() => Ok(Outcome::Failed.into()),
+        _ if message.expires_at <= app.now() => Ok(Outcome::Failed.into()),
         OutboxRecord::EVENTS => fan_out::pass_on(app, &message).await,
         OutboxRecord::MAIL => Box::pin(mail::deliver(app, &message)).await,
         _ if receiver.starts_with(scores::RECEIVER_PREFIX) => Box::pin(scores::deliver(app, &message)).await,
@@ -118,7 +118,7 @@ async fn deliver_next(app: &App, receiver: &str) -> Result<Option<Outcome>, ApiE
         tracing::warn!(receiver, message.id, ?error, "cannot prepare a message");
         Outcome::Failed.into()
     });
-    message.not_before = clock::now() + SignedDuration::try_from(pause_after(message.attempts)).unwrap_or_default();
+    message.not_before = app.now() + SignedDuration::try_from(pause_after(message.attempts)).unwrap_or_default();
     message.attempts += 1;
     if outcome == Outcome::Failed && message.not_before >= message.expires_at {
         tracing::warn!(receiver, message.id, "a message could not be delivered in time, and is dropped");

@@ -9,7 +9,7 @@ pub(crate) mod sender;
 use serde::{Deserialize, Serialize, de::IgnoredAny};
 use serde_json::json;
 use triton_api::{
-    ProblemType, UnknownFields, WebhookId, clock,
+    ProblemType, UnknownFields, WebhookId,
     rest::{
         feature::Feature,
         webhook::{DELIVERIES_MAX, Delivery, EVENT_TYPES, NewWebhook, WEBHOOK_URL_BYTES_MAX, WEBHOOKS_MAX, Webhook},
@@ -59,8 +59,8 @@ pub(crate) async fn pause_restored(store: &Store, journal: &dyn Journal) -> Resu
 
 /// Sends a test event at once, even to a paused webhook. It is not tried again.
 async fn send_test(app: &App, id: WebhookId) -> Result<Delivery, ApiError> {
-    let body = json!({"type": "webhook.test", "timestamp": clock::now(), "data": {"webhook_id": id}});
-    let message = OutboxRecord::new(&id.to_string(), body);
+    let body = json!({"type": "webhook.test", "timestamp": app.now(), "data": {"webhook_id": id}});
+    let message = OutboxRecord::new(&id.to_string(), body, app.now());
     let (delivery, change) = attempt(app, &find(app, id).await?, &message).await?;
     app.journal.commit(change).await?;
     Ok(delivery)
@@ -89,7 +89,7 @@ async fn create(app: &App, new: &NewWebhook) -> Result<Subscription, ApiError> {
         url,
         events,
         secret: sender::new_secret()?,
-        created_at: clock::now(),
+        created_at: app.now(),
         paused: false,
         pause_reason: None,
         rest: UnknownFields::new(),

@@ -12,8 +12,8 @@ use reqwest::{
     redirect::Policy,
 };
 use tokio::{net::lookup_host, sync::OnceCell, time::timeout};
-use triton_api::{clock, rest::webhook::Delivery};
-use triton_http::ApiError;
+use triton_api::rest::webhook::Delivery;
+use triton_http::{ApiError, Clock};
 use triton_records::OutboxRecord;
 use url::Url;
 
@@ -31,11 +31,12 @@ pub(crate) struct Sender {
     rule: AddressRule,
     /// Built on first use, because loading the system's certificates would slow down every start.
     client: Arc<OnceCell<Client>>,
+    clock: Clock,
 }
 
 impl Sender {
-    pub(crate) fn new(rule: AddressRule) -> Self {
-        Self { rule, client: Arc::default() }
+    pub(crate) fn new(rule: AddressRule, clock: Clock) -> Self {
+        Self { rule, client: Arc::default(), clock }
     }
 
     /// Checks the address of a new webhook. An unknown name passes, because each delivery checks again.
@@ -52,7 +53,7 @@ impl Sender {
         let attempt = Delivery {
             id: message.id.clone(),
             event: message.payload["type"].as_str().unwrap_or_default().to_owned(),
-            at: clock::now(),
+            at: self.clock.now(),
             attempt: message.attempts + 1,
             delivered: false,
             status: None,

@@ -90,7 +90,7 @@ impl RestoredFiles {
         if kind == RecordKind::Video {
             let before: VideoRecord = read(&record)?;
             let mut video = before.clone();
-            if self.0.get(&video.id).is_none_or(|blobs| video.apply(Event::Restored(blobs)).is_err()) {
+            if self.0.get(&video.id).is_none_or(|blobs| video.apply(Event::Restored(blobs), app.now()).is_err()) {
                 return Ok(None);
             }
             if video.is_edited() && is_needed(app, &record).await? {
@@ -98,7 +98,7 @@ impl RestoredFiles {
             }
             restored.videos += 1;
             restored.videos_to_encode += u64::from(video.state == VideoState::Queued && video.deleted_at.is_none());
-            let jobs = video.new_jobs(&before).into_iter().map(|job| written(job.key().to_string(), &job));
+            let jobs = video.new_jobs(&before, app.now()).into_iter().map(|job| written(job.key().to_string(), &job));
             return Ok(Some((written(record.key, &video)?, jobs.collect::<Result<_, _>>()?)));
         }
         if kind == RecordKind::Webhook {

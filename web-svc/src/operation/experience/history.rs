@@ -5,10 +5,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
-use triton_api::{
-    clock,
-    rest::experience::{ExperienceHistory, ExperiencePeriod, ExperienceReport, StartOutcome},
-};
+use triton_api::rest::experience::{ExperienceHistory, ExperiencePeriod, ExperienceReport, StartOutcome};
 use triton_metadata::{
     journal::{Change, Expect, JournalError},
     store::{Store, StoreError},
@@ -81,7 +78,7 @@ impl OwnHistory {
 
 /// The sums of all processes, including those that have ended.
 pub(super) async fn read(store: &Store) -> Result<ExperienceHistory, StoreError> {
-    let current = period_start(clock::now());
+    let current = period_start(store.now());
     let empty = |age: i32| ExperiencePeriod { at: current - PERIOD * age, ..ExperiencePeriod::default() };
     let mut periods: Vec<_> = (0..PERIODS).rev().map(empty).collect();
     for (_, record) in store.list::<PeriodRecord>(RecordKey::EXPERIENCE_PREFIX, RECORDS_MAX).await? {

@@ -11,7 +11,6 @@ use std::time::Duration;
 
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use triton_api::clock;
 use triton_http::background::{self, BackgroundWork};
 
 pub(crate) use self::samples::Samples;
@@ -42,7 +41,7 @@ impl BackgroundWork for &mut Recorder {
     }
 
     async fn work(&mut self, _: &CancellationToken) {
-        let now = clock::now();
+        let now = self.app.now();
         for report in self.app.experience.end_round() {
             self.metrics.add(&report);
             self.history.add(&report, now);

@@ -15,7 +15,6 @@ use rcgen::{
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use time::OffsetDateTime;
-use triton_api::clock;
 use triton_http::server::tls::ServerCertificate;
 use triton_metadata::{
     journal::{Change, Expect, Journal, decide},
@@ -65,7 +64,7 @@ impl LocalIssuer {
     }
 
     pub(super) async fn load(&mut self, https: &Https) -> Result<(), HttpsError> {
-        let (name, now) = (&https.settings.name, clock::now());
+        let (name, now) = (&https.settings.name, self.store.now());
         let authority = decide(&*self.journal, || async {
             let key = RecordKey::authority(name);
             if let Some(stored) = self.store.get::<AuthorityRecord>(&key).await? {
@@ -125,9 +124,9 @@ impl AuthorityRecord {
 }
 
 /// A certificate that nobody trusts.
-pub(super) fn self_signed(name: &str) -> Result<ServerCertificate, HttpsError> {
+pub(super) fn self_signed(name: &str, now: Timestamp) -> Result<ServerCertificate, HttpsError> {
     let key = KeyPair::generate()?;
-    let certificate = server_params(name, clock::now())?.self_signed(&key)?;
+    let certificate = server_params(name, now)?.self_signed(&key)?;
     Ok(ServerCertificate::parse(certificate.pem().as_bytes(), key.serialize_pem().as_bytes())?)
 }
 
@@ -170,7 +169,7 @@ mod tests {
 
     /// OpenSSL's verdict on a certificate of this authority.
     fn verdict(authority: &AuthorityRecord, name: &str) -> &'static str {
-        let (chain, _) = authority.issue(name, clock::now()).unwrap();
+        let (chain, _) = authority.issue(name, Timestamp::now()).unwrap();
         let [leaf, intermediate] = X509::stack_from_pem(chain.as_bytes()).unwrap().try_into().unwrap();
         let (mut trusted, mut others) = (X509StoreBuilder::new().unwrap(), Stack::new().unwrap());
         trusted.add_cert(X509::from_pem(authority.root.pem.as_bytes()).unwrap()).unwrap();
@@ -187,7 +186,7 @@ mod tests {
     fn authority_can_sign_only_for_its_own_site() {
         let sites = ["videos.test", "media", "192.168.1.5", "fd00::5"];
         for site in sites {
-            let authority = AuthorityRecord::create(site, clock::now()).unwrap();
+            let authority = AuthorityRecord::create(site, Timestamp::now()).unwrap();
             for name in sites.into_iter().chain(["bank.example", "a.videos.test", "bank.media", "192.168.1.6", "::1"]) {
                 let verdict = verdict(&authority, name);
                 let expected = if name == site { "ok" } else { "subtree violation" };
@@ -198,7 +197,7 @@ mod tests {
 
     #[test]
     fn constraints_are_not_critical_because_obs_would_refuse_them() {
-        let authority = AuthorityRecord::create("videos.test", clock::now()).unwrap();
+        let authority = AuthorityRecord::create("videos.test", Timestamp::now()).unwrap();
         for pem in [authority.root.pem, authority.intermediate_pem] {
             let text = String::from_utf8(X509::from_pem(pem.as_bytes()).unwrap().to_text().unwrap()).unwrap();
             let heading = text.lines().map(str::trim).find(|line| line.contains("Name Constraints"));

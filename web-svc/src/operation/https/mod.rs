@@ -15,11 +15,13 @@ use std::{
     time::Duration,
 };
 
+use jiff::Timestamp;
 use thiserror::Error;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use triton_api::rest::certificate::CertificateStatus;
 use triton_http::{
+    Clock,
     background::BackgroundWork,
     server::tls::{CertificateError, ServerCertificate, Tls},
 };
@@ -55,7 +57,7 @@ pub enum HttpsError {
     Client(#[from] reqwest::Error),
     /// An order has failed.
     #[error("{cause} The next attempt is at {} UTC", next_at.strftime("%F %R"))]
-    Order { cause: String, next_at: jiff::Timestamp },
+    Order { cause: String, next_at: Timestamp },
     /// The records cannot be read.
     #[error("cannot read the certificate: {0}")]
     Store(#[from] StoreError),
@@ -70,12 +72,13 @@ pub(crate) struct Https {
     pub(crate) settings: Arc<TlsSettings>,
     pub(crate) tls: Tls,
     state: Arc<Mutex<State>>,
+    clock: Clock,
 }
 
 #[derive(Debug, Default)]
 struct State {
-    begins_at: Option<jiff::Timestamp>,
-    expires_at: Option<jiff::Timestamp>,
+    begins_at: Option<Timestamp>,
+    expires_at: Option<Timestamp>,
     problem: Option<String>,
     root: Option<RootCertificate>,
 }
@@ -119,8 +122,7 @@ impl Https {
         }
         state.problem = problem;
         #[expect(clippy::cast_precision_loss, reason = "gauges are floating-point numbers")]
-        let [begin, end] =
-            [state.begins_at, state.expires_at].map(|at| at.map_or(0, jiff::Timestamp::as_second) as f64);
+        let [begin, end] = [state.begins_at, state.expires_at].map(|at| at.map_or(0, Timestamp::as_second) as f64);
         metrics::gauge!("triton_certificate_expiry_timestamp_seconds").set(end);
         metrics::gauge!("triton_certificate_lifetime_seconds").set(end - begin);
     }
@@ -149,10 +151,12 @@ enum Source {
 
 impl Renewer {
     /// The certificate before the metadata is open: that of the operator's files, or else a self-signed one.
-    pub(crate) async fn first_certificate(settings: &TlsSettings) -> Result<Tls, HttpsError> {
+    pub(crate) async fn first_certificate(settings: &TlsSettings, now: Timestamp) -> Result<Tls, HttpsError> {
         Ok(Tls::new(match &settings.source {
             CertificateSource::Files { chain, key } => own_files::certificate(chain, key).await?,
-            CertificateSource::Acme { .. } | CertificateSource::Local => local_authority::self_signed(&settings.name)?,
+            CertificateSource::Acme { .. } | CertificateSource::Local => {
+                local_authority::self_signed(&settings.name, now)?
+            }
         }))
     }
 
@@ -167,7 +171,7 @@ impl Renewer {
         store: Store,
         journal: Arc<dyn Journal>,
     ) -> Result<Self, HttpsError> {
-        let https = Https { settings: Arc::new(settings), tls, state: Arc::default() };
+        let https = Https { settings: Arc::new(settings), tls, state: Arc::default(), clock: store.clock().clone() };
         let mut source = match &https.settings.source {
             CertificateSource::Acme { directory, ca_file } => {
                 Source::Acme(Acme::new(directory, ca_file.as_deref(), &https.settings.name, store, journal).await?)

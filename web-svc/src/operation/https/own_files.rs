@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use tokio::{fs::File, io::AsyncReadExt as _};
-use triton_api::clock;
 use triton_http::server::{certificate_files, tls::ServerCertificate};
 
 use super::{Https, HttpsError};
@@ -33,10 +32,10 @@ impl OwnFiles {
         let content = [read(&self.chain).await?, read(&self.key).await?];
         let unusable = |source| HttpsError::File { path: self.chain.clone(), source };
         if content == self.content {
-            return self.in_use.check(&https.settings.name, clock::now()).map_err(unusable);
+            return self.in_use.check(&https.settings.name, https.clock.now()).map_err(unusable);
         }
         let certificate = parse(&self.chain, &self.key, &content)?;
-        certificate.check(&https.settings.name, clock::now()).map_err(unusable)?;
+        certificate.check(&https.settings.name, https.clock.now()).map_err(unusable)?;
         https.install(certificate.clone());
         (self.content, self.in_use) = (content, certificate);
         Ok(())

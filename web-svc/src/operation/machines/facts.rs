@@ -1,12 +1,9 @@
 //! Collects the facts for the verdicts from the store and the storage nodes.
 
 use serde::{Deserialize, de::DeserializeOwned};
-use triton_api::{
-    clock,
-    rest::{
-        health::{QueuedVideo, VideoQueue},
-        video::VideoState,
-    },
+use triton_api::rest::{
+    health::{QueuedVideo, VideoQueue},
+    video::VideoState,
 };
 use triton_cluster::Cluster;
 use triton_http::ApiError;
@@ -47,7 +44,7 @@ pub(super) async fn collect(app: &App, cluster: &Cluster) -> Result<Facts, ApiEr
         unfinished.extend(app.store.unfinished(kind).await?.map(|mark| (kind, mark.began_at)));
     }
     Ok(Facts {
-        now: clock::now(),
+        now: app.now(),
         hosts: hosts::of(&survey.nodes).await,
         survey,
         bucket: cluster.bucket_status().await?,

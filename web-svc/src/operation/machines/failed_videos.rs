@@ -28,7 +28,8 @@ impl Retries {
     /// because the check of one long file can take minutes.
     pub(super) async fn start(&self, app: &App, caller: &Identity) -> Result<u64, ApiError> {
         let failed = app.store.videos_in_state(VideoState::Failed, VIDEOS_MAX).await?;
-        let permits: Option<Vec<_>> = failed.iter().map(|video| Permit::of_caller(caller, &video.value)).collect();
+        let permits: Option<Vec<_>> =
+            failed.iter().map(|video| Permit::of_caller(caller, &video.value, app.now())).collect();
         let permits = permits.ok_or_else(|| caller.refusal("This needs a token that may also manage videos."))?;
         let count = permits.len() as u64;
         let busy = |_| ApiError::new(ProblemType::Conflict, "The failed videos are already being tried again.");

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use metrics::gauge;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use triton_api::{clock, rest::transcription::SpeechState};
+use triton_api::rest::transcription::SpeechState;
 use triton_http::background::BackgroundWork;
 use triton_metadata::store::RunnableWork;
 use triton_records::Ability;
@@ -58,7 +58,7 @@ impl BackgroundWork for QueueGauges {
 
     async fn work(&mut self, _: &CancellationToken) {
         let began = Instant::now();
-        match self.app.store.runnable_work(clock::now(), &self.abilities()).await {
+        match self.app.store.runnable_work(self.app.now(), &self.abilities()).await {
             Ok(work) => publish(&work),
             Err(error) => tracing::warn!(%error, "cannot measure the queue; the next round tries again"),
         }

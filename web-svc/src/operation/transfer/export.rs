@@ -7,12 +7,13 @@ use std::{collections::BTreeMap, io, time::Duration};
 
 use bytes::{Bytes, BytesMut};
 use futures_util::{Stream, StreamExt, TryStreamExt};
+use jiff::Timestamp;
 use thiserror::Error;
 use tokio::sync::{OwnedSemaphorePermit, mpsc};
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::task::AbortOnDropHandle;
 use triton_api::{
-    RecordKind, UserId, clock,
+    RecordKind, UserId,
     metadata::{BACKUP_FORMAT, ExportQuery, FORMAT, MetadataHeader, Order, VERSION, Writer},
     record_kind::Exported,
     rest::{backup::BackupQuery, certificate::AUTHORITY_RECORDS},
@@ -99,7 +100,7 @@ pub(crate) async fn start(
     content: Content,
 ) -> Result<impl Stream<Item = io::Result<Bytes>> + Send + 'static, ExportError> {
     let mut snapshot = app.store.snapshot().await?;
-    let header = header(&mut snapshot, content).await?;
+    let header = header(&mut snapshot, content, app.now()).await?;
     let (mut writer, mut first) = (Writer::default(), BytesMut::new());
     writer.header(&header, &mut first)?;
     let (sender, receiver) = mpsc::channel(CHUNKS_WAITING);
@@ -116,7 +117,7 @@ pub(crate) async fn start(
     }))
 }
 
-async fn header(snapshot: &mut Snapshot, content: Content) -> Result<MetadataHeader, ExportError> {
+async fn header(snapshot: &mut Snapshot, content: Content, now: Timestamp) -> Result<MetadataHeader, ExportError> {
     let layout = snapshot.get::<StorageRecord>(&RecordKey::layout()).await?.ok_or(ExportError::NoLayout)?;
     let layout = layout.value.into_layout();
     let migration = snapshot.get::<serde_json::Value>(&RecordKey::migration()).await?;
@@ -127,7 +128,7 @@ async fn header(snapshot: &mut Snapshot, content: Content) -> Result<MetadataHea
         _ => FORMAT,
     };
     let revision = snapshot.revision().get();
-    Ok(MetadataHeader { format: format.to_owned(), v: VERSION, revision, exported_at: clock::now(), layout })
+    Ok(MetadataHeader { format: format.to_owned(), v: VERSION, revision, exported_at: now, layout })
 }
 
 struct Exporter {
@@ -257,10 +258,10 @@ mod tests {
         let (_dir, store, journal) = installation().await;
         let mut before = store.snapshot().await.unwrap();
         put(&journal, RecordKey::migration()).await;
-        let refused = header(&mut store.snapshot().await.unwrap(), EXPORT).await;
+        let refused = header(&mut store.snapshot().await.unwrap(), EXPORT, store.now()).await;
         assert!(matches!(refused, Err(ExportError::Migrating)), "{refused:?}");
         assert_eq!(
-            header(&mut before, EXPORT).await.unwrap().revision,
+            header(&mut before, EXPORT, store.now()).await.unwrap().revision,
             1,
             "this snapshot was taken before the migration"
         );

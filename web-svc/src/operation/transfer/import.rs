@@ -3,6 +3,7 @@
 //! Each batch includes the progress of the import. Jobs come after their videos, because jobs without a video are
 //! deleted.
 
+use jiff::Timestamp;
 use serde_json::{
     Value, json,
     value::{RawValue, to_raw_value},
@@ -286,7 +287,7 @@ async fn find(store: &Store, key: &RecordKey, value: &RawValue) -> Result<Presen
         return Ok(Presence::Same);
     }
     if key.kind() == RecordKind::Collection
-        && serde_json::from_str(value.get()).is_ok_and(|imported| deletion_day::is_due(&imported))
+        && serde_json::from_str(value.get()).is_ok_and(|imported| deletion_day::is_due(&imported, store.now()))
         && let Some(fields) = existing.value.as_object_mut()
     {
         // An earlier import has added this field.
@@ -300,12 +301,12 @@ async fn find(store: &Store, key: &RecordKey, value: &RawValue) -> Result<Presen
 }
 
 /// Lets a day of deletion that has passed wait for a confirmation. Other collections of this installation keep their days.
-fn with_deletion_held(record: MetadataRecord) -> MetadataRecord {
+fn with_deletion_held(record: MetadataRecord, now: Timestamp) -> MetadataRecord {
     let held = || {
         let collection: CollectionRecord = serde_json::from_str(record.value.get()).ok()?;
         let mut fields: Value = serde_json::from_str(record.value.get()).ok()?;
         fields.as_object_mut()?.insert("deletion_waits".to_owned(), true.into());
-        to_raw_value(&fields).ok().filter(|_| deletion_day::is_due(&collection))
+        to_raw_value(&fields).ok().filter(|_| deletion_day::is_due(&collection, now))
     };
     let value = (RecordKind::of(&record.key) == RecordKind::Collection).then(held).flatten();
     MetadataRecord { key: record.key, value: value.unwrap_or(record.value) }
@@ -375,7 +376,7 @@ impl Importer<'_> {
                 }
                 // If another writer created a different value since the check, the commit reports a conflict.
                 Presence::Absent | Presence::Other => {
-                    let record = with_deletion_held(record);
+                    let record = with_deletion_held(record, self.app.now());
                     if !self.batch.fits(&record) {
                         self.flush(position - 1).await?;
                     }
@@ -403,7 +404,7 @@ impl Importer<'_> {
         for MetadataRecord { key, value } in records {
             change = change.put_imported(RecordKey::from_stored(key), Expect::Absent, &value)?;
         }
-        let change = self.progress.add_position(change, position)?;
+        let change = self.progress.add_position(change, position, self.app.now())?;
         let committed = self.app.journal.commit(change).await;
         let revision = committed.map_err(|error| interrupted(error, self.imported))?;
         self.progress.set_revision(revision);

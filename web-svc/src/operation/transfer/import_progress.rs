@@ -3,7 +3,7 @@
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use triton_api::{UnknownFields, clock};
+use triton_api::UnknownFields;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, Revision},
     store::{Store, StoreError},
@@ -55,9 +55,14 @@ impl Progress {
     }
 
     /// Adds the new position of the import to a change.
-    pub(super) fn add_position(&mut self, change: Change, records_done: u64) -> Result<Change, JournalError> {
+    pub(super) fn add_position(
+        &mut self,
+        change: Change,
+        records_done: u64,
+        now: Timestamp,
+    ) -> Result<Change, JournalError> {
         self.record.records_done = records_done;
-        self.record.began_at = Some(clock::now());
+        self.record.began_at = Some(now);
         change.put(RecordKey::metadata_import(), self.expect, &self.record)
     }
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 use serde::de::IgnoredAny;
 use tokio_util::sync::CancellationToken;
 use triton_accounts::Identity;
-use triton_api::{CollectionId, VideoId, clock};
+use triton_api::{CollectionId, VideoId};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Expect, decide},
@@ -78,13 +78,13 @@ async fn empty(app: &App, id: CollectionId) -> Result<(), ApiError> {
         Box::pin(trash(app, id, video)).await?;
     }
     // A new beginning also discards the reports that still wait in the memory of a web service.
-    let begin_anew = |one: &mut CollectionRecord| one.attendance_since = one.attendance_since.map(|_| clock::now());
-    if !change_if_due(&app.store, &*app.journal, id, begin_anew).await? {
+    let begin_anew = |one: &mut CollectionRecord| one.attendance_since = one.attendance_since.map(|_| app.now());
+    if !change_if_due(&app.store, &*app.journal, id, &begin_anew).await? {
         return Ok(());
     }
     attendance::forget(app, id).await?;
     comments::sweep::forget(app, id).await?;
-    change_if_due(&app.store, &*app.journal, id, |collection| collection.delete_on = None).await?;
+    change_if_due(&app.store, &*app.journal, id, &|collection| collection.delete_on = None).await?;
     app.accounts.note(&Identity::Operator { is_signed: true }, vec![noted("collection-emptied", id)]).await;
     Ok(())
 }
@@ -99,7 +99,7 @@ async fn trash(app: &App, home: CollectionId, id: VideoId) -> Result<(), ApiErro
             return Ok((None, None));
         }
         let mut deleted = video.value.clone();
-        deleted.apply(Event::Deleted)?;
+        deleted.apply(Event::Deleted, app.now())?;
         let (commit, change) = Commit::prepare::<ApiError>(app, video, deleted).await?;
         let change = change.require(RecordKey::collection(home), Expect::At(collection.revision));
         Ok::<_, ApiError>((Some(commit), Some(change)))

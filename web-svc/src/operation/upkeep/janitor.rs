@@ -9,7 +9,7 @@ use tokio::{
     time::{Instant, sleep},
 };
 use tokio_util::sync::CancellationToken;
-use triton_api::{Generation, RecordKind, VideoId, clock};
+use triton_api::{Generation, RecordKind, VideoId};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Change, Expect, JournalError},
@@ -51,13 +51,14 @@ pub(crate) struct Janitor {
 impl Janitor {
     pub(crate) fn new(app: App) -> Self {
         let changes = app.store.subscribe();
+        let now = app.clock().instant();
         Self {
             app,
             changes,
             abandoned: AbandonedUploads::default(),
             last_changes: tus::LastChanges::default(),
-            former_files_due: clock::instant(),
-            loans_due: clock::instant(),
+            former_files_due: now,
+            loans_due: now,
         }
     }
 }
@@ -78,14 +79,14 @@ impl BackgroundWork for Janitor {
             tracing::warn!(%error, "the janitor could not finish its round and will try again");
         }
         expected_files::forget_ended(&self.app).await;
-        if self.former_files_due <= clock::instant() {
-            self.former_files_due = clock::instant() + FORMER_FILES_INTERVAL;
+        if self.former_files_due <= self.app.clock().instant() {
+            self.former_files_due = self.app.clock().instant() + FORMER_FILES_INTERVAL;
             if let Err(error) = deletion::tidy_edited_videos(&self.app).await {
                 tracing::warn!(%error, "cannot look for expired former files; a later round tries again");
             }
         }
-        if self.loans_due <= clock::instant() {
-            self.loans_due = clock::instant() + LOANS_INTERVAL;
+        if self.loans_due <= self.app.clock().instant() {
+            self.loans_due = self.app.clock().instant() + LOANS_INTERVAL;
             if let Err(error) = end_lapsed_loans(&self.app).await {
                 tracing::warn!(?error, "cannot check the rights of lenders; a later round tries again");
             }
@@ -110,7 +111,7 @@ async fn round(
     abandoned.delete(app).await?;
     deletion::delete_expired(app).await?;
     deletion::end_early_renditions(app).await?;
-    let now = clock::now();
+    let now = app.now();
     for (key, trash) in app.store.list::<TrashRecord>("trash/", ROUND_MAX).await? {
         if trash.value.not_before <= now && !app.shutdown.is_cancelled() {
             delete_trash(app, key, trash).await;

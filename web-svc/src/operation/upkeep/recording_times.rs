@@ -7,7 +7,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
-use triton_api::{ProblemType, clock, rest::video::VideoState};
+use triton_api::{ProblemType, rest::video::VideoState};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_media::recording_time;
 use triton_metadata::{
@@ -47,7 +47,8 @@ impl RecordingTimes {
 
     async fn round(&mut self) -> Result<(), ApiError> {
         let stored = self.app.store.get::<Progress>(&RecordKey::recording_times()).await?.map(|stored| stored.value);
-        let mut progress = stored.unwrap_or_else(|| Progress { v: 1, before: clock::now(), next: Some(String::new()) });
+        let mut progress =
+            stored.unwrap_or_else(|| Progress { v: 1, before: self.app.now(), next: Some(String::new()) });
         let Some(next) = &progress.next else {
             self.is_done = true;
             return Ok(());

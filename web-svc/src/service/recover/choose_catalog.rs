@@ -6,9 +6,9 @@ use std::{
 };
 
 use futures_util::TryFutureExt as _;
+use jiff::Timestamp;
 use serde::de::IgnoredAny;
-use triton_api::clock;
-use triton_http::error_chain;
+use triton_http::{Clock, error_chain};
 use triton_metadata::store::{
     Durability, Store, StoreError,
     catalog_copies::{self, CatalogCopies},
@@ -22,7 +22,7 @@ const SUFFIXES: [&str; 3] = ["", "-wal", "-shm"];
 
 /// Opens the catalog if it is good. Otherwise opens a draft: the newest good copy, or an empty one.
 pub(super) async fn open(catalog: &Path) -> Result<(Store, Origin), RecoverError> {
-    let copies = CatalogCopies::beside(catalog);
+    let copies = CatalogCopies::beside(catalog, Clock::default());
     if catalog.exists() {
         let checked = catalog_copies::check(catalog).and_then(|_| copies.before_start()).await;
         if let Some(store) = open_if_good(catalog, checked).await? {
@@ -62,8 +62,8 @@ async fn open_if_good(path: &Path, checked: Result<(), StoreError>) -> Result<Op
 }
 
 /// Makes the closed draft the catalog. Returns the folder to which the former one was moved, if there was one.
-pub(super) fn replace(catalog: &Path) -> Result<Option<PathBuf>, RecoverError> {
-    let kept = catalog.with_file_name(format!("catalog-replaced-{}", clock::now().strftime("%Y-%m-%dT%H-%M-%SZ")));
+pub(super) fn replace(catalog: &Path, now: Timestamp) -> Result<Option<PathBuf>, RecoverError> {
+    let kept = catalog.with_file_name(format!("catalog-replaced-{}", now.strftime("%Y-%m-%dT%H-%M-%SZ")));
     for file in SUFFIXES.map(|suffix| with_suffix(catalog, suffix)).iter().filter(|file| file.exists()) {
         fs::create_dir_all(&kept).map_err(file_error(&kept))?;
         fs::rename(file, kept.join(file.file_name().unwrap_or_default())).map_err(file_error(file))?;

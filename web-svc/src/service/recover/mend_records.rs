@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashSet};
 use jiff::Timestamp;
 use serde::de::IgnoredAny;
 use triton_api::{
-    Generation, VideoId, clock,
+    Generation, VideoId,
     rest::{
         layout::LayoutRecord,
         video::{VideoState, Visibility},
@@ -69,7 +69,7 @@ impl Records<'_> {
                 }
                 Some(video) if is_outdated => self.correct(&video, &found, &mut report).await?,
                 None if !claimed.contains(&id) && !self.is_accounted_for(id).await? => {
-                    self.correct(&unknown_video(id), &found, &mut report).await?;
+                    self.correct(&unknown_video(id, self.store.now()), &found, &mut report).await?;
                 }
                 _ => {}
             }
@@ -129,7 +129,7 @@ impl Records<'_> {
     ) -> Result<(), RecoverError> {
         let (id, mut video, is_new) = (before.id, before.clone(), before.state == VideoState::Uploading);
         report.incomplete.extend(found.get(&id).filter(|files| is_new && files.has_gap(id)).map(|_| id));
-        if video.apply(Event::Recovered(found)).is_err() {
+        if video.apply(Event::Recovered(found), self.store.now()).is_err() {
             // It was deleted after the copy, or nothing of it has arrived. Tombstones expire, so there may be no trace.
             self.forget_generations(id, &BTreeSet::new()).await?;
             return self.delete_all(RecordKey::video(id).as_str()).await;
@@ -149,7 +149,7 @@ impl Records<'_> {
         report.in_trash += u64::from(video.deleted_at.is_some());
         if video != *before {
             self.forget_generations(id, &video.blobs()).await?;
-            for job in video.new_jobs(before) {
+            for job in video.new_jobs(before, self.store.now()) {
                 change = change.put(job.key(), Expect::Anything, &job)?;
             }
             self.journal.commit(change).await?;
@@ -188,11 +188,11 @@ impl Records<'_> {
 }
 
 /// The record of a video of which only the id is known. The id contains the time of the upload.
-fn unknown_video(id: VideoId) -> VideoRecord {
+fn unknown_video(id: VideoId, now: Timestamp) -> VideoRecord {
     let seconds = Uuid::from_bytes(*id.as_bytes()).get_timestamp().map(|time| time.to_unix().0.cast_signed());
-    let created_at = seconds.and_then(|seconds| Timestamp::from_second(seconds).ok()).unwrap_or_else(clock::now);
+    let created_at = seconds.and_then(|seconds| Timestamp::from_second(seconds).ok()).unwrap_or(now);
     let title = format!("Recovered video of {} UTC", created_at.strftime("%Y-%m-%d %H:%M"));
-    let mut video = VideoRecord::uploading(id, None, &format!("recovered-{id}"));
+    let mut video = VideoRecord::uploading(id, None, &format!("recovered-{id}"), now);
     (video.title, video.created_at) = (title, created_at);
     video
 }

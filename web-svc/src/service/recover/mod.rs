@@ -15,6 +15,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use jiff::Timestamp;
 use thiserror::Error;
 use triton_api::NodeUrl;
 use triton_client::{Caller, ClientError};
@@ -84,7 +85,7 @@ pub async fn recover(config: &Config) -> Result<String, RecoverError> {
     let _lock = dirs::lock(&config.data_dir)?;
     let inventory = read_inventory(config).await?;
     let report = match config.metadata() {
-        config::Metadata::Sqlite(catalog) => recover_catalog(&catalog, inventory).await?,
+        config::Metadata::Sqlite(catalog) => recover_catalog(&catalog, inventory, config.clock.now()).await?,
         config::Metadata::Etcd(_) => {
             let process = Uuid::now_v7();
             let metadata = Metadata::open(config, process, description(config, process)).await?;
@@ -112,13 +113,13 @@ async fn read_inventory(config: &Config) -> Result<Inventory, RecoverError> {
     inventory
 }
 
-async fn recover_catalog(catalog: &Path, inventory: Inventory) -> Result<Report, RecoverError> {
+async fn recover_catalog(catalog: &Path, inventory: Inventory, now: Timestamp) -> Result<Report, RecoverError> {
     let (store, origin) = choose_catalog::open(catalog).await?;
     let report = mend(&store, &SqliteJournal::new(store.clone()), inventory, origin).await;
     store.close().await;
     let mut report = report?;
     if origin != Origin::Current {
-        report.replaced = choose_catalog::replace(catalog)?;
+        report.replaced = choose_catalog::replace(catalog, now)?;
     }
     Ok(report)
 }

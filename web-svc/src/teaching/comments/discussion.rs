@@ -66,7 +66,7 @@ impl<'a> Visit<'a> {
         collections: &'a VideoCollections,
     ) -> Result<Self, ApiError> {
         let is_sender = gets_feedback(caller, video);
-        let watches = !is_sender || is_visible(caller, video, collections);
+        let watches = !is_sender || is_visible(caller, video, collections, app.now());
         Ok(Self { app, caller, person: reader_id(caller)?, video, collections, is_sender, watches })
     }
 
@@ -166,11 +166,11 @@ impl<'a> Visit<'a> {
     /// The discussion of the home, of a borrower, or of a collection with a shortcut.
     fn within(&self, collection: &CollectionRecord) -> Option<Discussion> {
         let (caller, video) = (self.caller, self.video);
-        let is_in_audience =
-            self.watches && may_discuss(caller, video, self.collections.home.as_ref(), Some(collection));
+        let is_in_audience = self.watches
+            && may_discuss(caller, video, self.collections.home.as_ref(), Some(collection), self.app.now());
         let is_home = video.collection == Some(collection.id);
         let is_sender = is_home && self.is_sender;
-        let manages = self.watches && may_collection(caller, Action::Manage, collection);
+        let manages = self.watches && may_collection(caller, Action::Manage, collection, self.app.now());
         let is_allowed = video.allow_comments || collection.allow_comments;
         let is_only_for_feedback = !is_allowed && is_home && video.hand_in.is_some() && (manages || is_sender);
         let access = access(manages, is_in_audience && !is_only_for_feedback, is_sender)?;
@@ -180,13 +180,13 @@ impl<'a> Visit<'a> {
             access,
             is_enabled: is_allowed || is_only_for_feedback,
             is_only_for_feedback,
-            is_known: finds(caller, collection),
+            is_known: finds(caller, collection, self.app.now()),
         })
     }
 
     fn own(&self) -> Option<Discussion> {
-        let is_in_audience = self.watches && may_discuss(self.caller, self.video, None, None);
-        let manages = may(self.caller, Action::Manage, self.video, self.collections);
+        let is_in_audience = self.watches && may_discuss(self.caller, self.video, None, None, self.app.now());
+        let manages = may(self.caller, Action::Manage, self.video, self.collections, self.app.now());
         let has_feedback = self.video.hand_in.is_some() && self.collections.home.is_none();
         let is_only_for_feedback = !self.video.allow_comments && has_feedback && (manages || self.is_sender);
         Some(Discussion {

@@ -37,7 +37,7 @@ pub(crate) async fn readable_text(
     comment: CommentId,
 ) -> Result<Option<String>, ApiError> {
     // Notices name the video, and its title may have remarks that are not meant for the sender.
-    if gets_feedback(caller, video) && !is_visible(caller, video, &app.store.collections_of(video).await?) {
+    if gets_feedback(caller, video) && !is_visible(caller, video, &app.store.collections_of(video).await?, app.now()) {
         return Ok(None);
     }
     let record = find_readable(app, caller, video, comment).await?.map(|found| found.comment.value);
@@ -65,7 +65,7 @@ async fn find_readable(
 ) -> Result<Option<Found>, StoreError> {
     let collections = app.store.collections_of(video).await?;
     match Visit::new(app, caller, video, &collections) {
-        Ok(visit) if is_visible(caller, video, &collections) || gets_feedback(caller, video) => {
+        Ok(visit) if is_visible(caller, video, &collections, app.now()) || gets_feedback(caller, video) => {
             visit.find(comment).await
         }
         _ => Ok(None),

@@ -140,6 +140,7 @@ async fn if_managed(
     let collections = app.store.collections_of(&video).await?;
     let visit = Visit::new(app, caller, &video, &collections)?;
     let discussion = visit.named(id.collection_id).await?.filter(|one| one.is_managed() && one.is_enabled);
-    let discussion = discussion.filter(|_| is_visible(caller, &video, &collections)).map(|one| visit.view(&one));
+    let discussion =
+        discussion.filter(|_| is_visible(caller, &video, &collections, app.now())).map(|one| visit.view(&one));
     Ok(discussion.map(|discussion| (video, discussion)))
 }

@@ -8,7 +8,7 @@ use std::time::Duration;
 use serde::de::IgnoredAny;
 use tokio::{sync::broadcast::Receiver, time::timeout};
 use tokio_util::sync::CancellationToken;
-use triton_api::{CollectionId, RecordKind, clock};
+use triton_api::{CollectionId, RecordKind};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{CHANGE_OPS_MAX, Change, Expect},
@@ -37,7 +37,7 @@ impl BackgroundWork for CommentSweep {
         if !self.has_work {
             timeout(INTERVAL_MAX, self.deletion()).await.ok();
         }
-        clock::sleep(PAUSE).await;
+        self.app.clock().sleep(PAUSE).await;
         // The round covers the changes so far.
         self.changes = self.changes.resubscribe();
     }

@@ -1,5 +1,6 @@
 //! Writes, changes and deletes comments, and closes discussions.
 
+use jiff::Timestamp;
 use serde_json::json;
 use triton_accounts::{Identity, NotedChange};
 use triton_api::{
@@ -47,7 +48,7 @@ pub(super) async fn create(
     require_open(visit, &discussion).await?;
     require_room(visit, &discussion).await?;
     visit.app.membership.require(Feature::Comments)?;
-    let mut record = CommentRecord::new(discussion.id, visit.person, text);
+    let mut record = CommentRecord::new(discussion.id, visit.person, text, visit.app.now());
     (record.reply_to, record.by_manager) = (new.reply_to, discussion.is_managed());
     if new.reply_to.is_none() {
         begin_thread(visit, &discussion, new, generation, &mut record).await?;
@@ -57,7 +58,7 @@ pub(super) async fn create(
     decide(&*visit.app.journal, || async {
         let (thread, change, notices) = match new.reply_to {
             Some(thread) => continue_thread(visit, thread, new).await?,
-            None => (comment.record.clone(), Change::new(), notices_of_thread(visit, &comment.record)),
+            None => (comment.record.clone(), Change::new(), notices_of_thread(visit, &comment.record, visit.app.now())),
         };
         let view = thread_list::view(visit.video, visit.person, &comment, &thread);
         let change = change.put(CommentRecord::key(id), Expect::Absent, &comment.record)?;
@@ -96,11 +97,11 @@ async fn begin_thread(
     Ok(())
 }
 
-fn notices_of_thread(visit: &Visit<'_>, thread: &CommentRecord) -> Vec<NoticeEntry> {
+fn notices_of_thread(visit: &Visit<'_>, thread: &CommentRecord, now: Timestamp) -> Vec<NoticeEntry> {
     if thread.by_manager {
-        vec![NoticeEntry::new(NoticeKind::Feedback, thread.sender.map(Recipient::Person))]
+        vec![NoticeEntry::new(NoticeKind::Feedback, thread.sender.map(Recipient::Person), now)]
     } else {
-        vec![NoticeEntry::new(NoticeKind::Question, managers(visit, thread))]
+        vec![NoticeEntry::new(NoticeKind::Question, managers(visit, thread), now)]
     }
 }
 
@@ -143,6 +144,7 @@ async fn continue_thread(
     let notice = NoticeEntry::new(
         NoticeKind::Reply,
         recipients.chain(managers(visit, &thread).into_iter().filter(|_| follows_up)),
+        visit.app.now(),
     );
     let answered = !thread.by_manager && !follows_up && (thread.answered || discussion.is_managed());
     // Most replies leave the thread as it is, so that a whole class can reply at once without conflicts.
@@ -176,7 +178,7 @@ async fn announce(
         comment: Some(comment.id),
         ..notice
     };
-    let change = change.with_notices(notices.into_iter().map(complete).collect())?;
+    let change = change.with_notices(notices.into_iter().map(complete).collect(), visit.app.now())?;
     let data = json!({
         "comment_id": comment.id,
         "collection_id": discussion.id.collection_id,

@@ -4,7 +4,7 @@
 
 use triton_accounts::{Identity, Person, launches::Launch};
 use triton_api::{
-    CollectionId, Generation, ProblemType, UserId, VideoId, clock,
+    CollectionId, Generation, ProblemType, UserId, VideoId,
     rest::{
         lti::{CountedShare, GradeProgress},
         statistics::PlayReport,
@@ -25,7 +25,7 @@ use crate::{
 
 /// Stores the column of a learner's launch, or its current settings.
 pub(crate) async fn remember(app: &App, person: UserId, launch: &Launch) -> Result<(), ApiError> {
-    let Some(new) = GradeRecord::of_launch(launch).filter(|_| !launch.teaches && !launch.is_guest) else {
+    let Some(new) = GradeRecord::of_launch(launch, app.now()).filter(|_| !launch.teaches && !launch.is_guest) else {
         return Ok(());
     };
     decide(&*app.journal, || async {
@@ -43,7 +43,7 @@ pub(crate) async fn remember(app: &App, person: UserId, launch: &Launch) -> Resu
         let mut change = Change::new().put(key, Expect::unchanged(stored.as_ref()), &grade)?;
         // A learner who has finished will not play the video again.
         if was_gone && grade.is_owed() {
-            change = change.with_message(&scores::message(person, &grade))?;
+            change = change.with_message(&scores::message(person, &grade, app.now()))?;
         }
         Ok::<_, ApiError>(((), Some(change.require(owner, Expect::At(user.revision)))))
     })
@@ -86,7 +86,7 @@ impl<'a> Watching<'a> {
         let mut all: Vec<GradeRecord> = stored.into_iter().map(|(_, grade)| grade.value).collect();
         all.retain(|grade| grade.video == video.id);
         if person.learning.only.is_some() {
-            let own = GradeRecord::of_launch(&app.accounts.launch_of(caller).await?);
+            let own = GradeRecord::of_launch(&app.accounts.launch_of(caller).await?, app.now());
             let own = own.filter(|own| own.video == video.id);
             watching.own = own.as_ref().map(|own| own.key(person.id));
             // An older process stores nothing at the launch.
@@ -150,7 +150,7 @@ impl<'a> Watching<'a> {
 
     /// Returns the course of the launch, or another one that can watch the video now. So no course gets grades after its end.
     async fn course(&self, id: CollectionId) -> Result<Option<CourseRecord>, ApiError> {
-        let now = clock::now();
+        let now = self.app.now();
         let is_launched = self.person.learning.only == Some(id);
         if !is_launched && !audience::of_viewers(self.video, id).is_some_and(|one| one.holds_at(now)) {
             return Ok(None);

@@ -43,7 +43,7 @@ pub(crate) async fn join(app: &App, caller: &Identity, own: &UserRecord, launch_
     note(app, caller, "platform-joined", own.id).await;
     // Only now does the platform know this account.
     for grade in owed {
-        app.journal.commit(Change::new().with_message(&scores::message(own.id, &grade))?).await?;
+        app.journal.commit(Change::new().with_message(&scores::message(own.id, &grade, app.now()))?).await?;
     }
     app.accounts.delete_joined(other.id).await
 }
@@ -75,7 +75,7 @@ async fn move_attendance(app: &App, key: &RecordKey, to: UserId) -> Result<((), 
     let target = RecordKey::attendance(collection, to);
     let own = app.store.get::<AttendanceRecord>(&target).await?;
     let mut sum = own.as_ref().map_or(&moved.value, |own| &own.value).clone();
-    sum.add(&moved.value);
+    sum.add(&moved.value, app.now());
     let change = Change::new().put(target, Expect::unchanged(own.as_ref()), &sum)?;
     Ok(((), Some(change.delete(key.clone(), Expect::At(moved.revision)))))
 }

@@ -15,7 +15,7 @@ use triton_accounts::{
     AuditDetail, Identity, NotedChange,
     launches::{ListedRole, MemberList, PlatformRecord, Refusal},
 };
-use triton_api::{ProblemType, clock, rest::lti::MemberCheck};
+use triton_api::{ProblemType, rest::lti::MemberCheck};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Change, Expect, decide},
@@ -84,7 +84,7 @@ async fn check_due(app: &App, platform: &PlatformRecord) -> Result<(), ApiError>
     for (_, Stored { value: course, .. }) in
         app.store.list::<CourseRecord>(&RecordKey::courses_prefix(platform.id), u32::MAX).await?
     {
-        if course.members_url.is_none() || course.checked_at + CHECKED_EVERY > clock::now() {
+        if course.members_url.is_none() || course.checked_at + CHECKED_EVERY > app.now() {
             continue;
         }
         let collection = app.store.collection(course.collection).await?.filter(|one| one.value.course.is_some());
@@ -114,7 +114,7 @@ pub(crate) async fn check(
     let address = decide(&*app.journal, || async {
         let Stored { mut value, revision } = app.store.get::<CourseRecord>(&course.key()).await?.ok_or_else(no_list)?;
         let address = value.members_url.clone().filter(|_| value.collection == collection.id).ok_or_else(no_list)?;
-        value.checked_at = clock::now();
+        value.checked_at = app.now();
         Ok::<_, ApiError>((address, Some(Change::new().put(course.key(), Expect::At(revision), &value)?)))
     })
     .await?;
@@ -138,7 +138,7 @@ pub(crate) async fn check(
 
 async fn read(app: &App, platform: &PlatformRecord, context: &str, address: &str) -> Result<MemberList, ListError> {
     let first = platform.address(address).ok_or(RequestError::Address)?;
-    let mut list = MemberList { requested_at: clock::now(), members: std::collections::HashMap::new() };
+    let mut list = MemberList { requested_at: app.now(), members: std::collections::HashMap::new() };
     let (mut next, mut seen) = (Some(first.clone()), HashSet::new());
     while let Some(url) = next {
         if url.origin() != first.origin() {

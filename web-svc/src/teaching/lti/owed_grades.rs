@@ -38,7 +38,7 @@ async fn search(app: &App, platform: PlatformId) -> Result<(), ApiError> {
         first = format!("{} ", last.as_str().trim_start_matches(RecordKey::GRADES_PREFIX));
         for (key, grade) in grades.iter().filter(|(_, one)| one.value.platform == platform && one.value.is_owed()) {
             let Some(person) = key.as_str().split('/').nth(1).and_then(|id| id.parse().ok()) else { continue };
-            let message = scores::late_message(person, &grade.value);
+            let message = scores::late_message(person, &grade.value, app.now());
             match app.journal.commit(Change::new().put(message.key(), Expect::Absent, &message)?).await {
                 // A message is waiting already.
                 Ok(_) | Err(JournalError::Conflict { .. }) => {}

@@ -5,7 +5,7 @@
 use serde_json::{Value, json};
 use triton_accounts::{Identity, launches::Launch};
 use triton_api::{
-    ProblemType, clock,
+    ProblemType,
     rest::{
         loan::NamedVideo,
         lti::{PICKS_MAX, PickedLinks, Picks, route},
@@ -85,7 +85,7 @@ pub(crate) async fn answer(
     if let Some(data) = &editor.data {
         claims["https://purl.imsglobal.org/spec/lti-dl/claim/data"] = data.clone();
     }
-    Ok(PickedLinks { return_url: editor.return_url.clone(), jwt: ToolKey::of(app).await?.sign(claims)? })
+    Ok(PickedLinks { return_url: editor.return_url.clone(), jwt: ToolKey::of(app).await?.sign(claims, app.now())? })
 }
 
 /// If the course lacks the video of a link: this one, and the others that the learners of the original course could watch.
@@ -107,7 +107,7 @@ pub(crate) async fn unconfirmed(
     }
     let was_shown = |video: &VideoRecord| {
         let admission = original.and_then(|original| audience::of_viewers(video, original));
-        video.hand_in.is_none() && admission.is_some_and(|one| one.holds_at(clock::now()))
+        video.hand_in.is_none() && admission.is_some_and(|one| one.holds_at(app.now()))
     };
     let mut found = Vec::new();
     for id in std::iter::once(named).chain(others.into_iter().filter(|id| *id != named)) {

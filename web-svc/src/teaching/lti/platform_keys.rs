@@ -41,14 +41,14 @@ pub(crate) async fn verify(
     let arrived_at = Instant::now();
     let entry = Arc::clone(app.lti.0.keys.0.lock().await.entry(platform.jwks_url.clone()).or_default());
     let known = entry.keys.lock().await.clone().filter(|(loaded_at, _)| loaded_at.elapsed() < KEPT_FOR);
-    match known.map(|(_, keys)| LaunchMessage::verify(token, platform, &keys, nonce)) {
+    match known.map(|(_, keys)| LaunchMessage::verify(token, platform, &keys, nonce, app.now())) {
         Some(Err(Refusal { reason: "signature" | "keys", .. })) | None => {}
         Some(checked) => return checked,
     }
     let keys = entry.loaded_since(arrived_at, app, platform).await;
     let keys =
         keys.map_err(|cause| Refusal::new("keys", format!("The keys at `jwks_url` cannot be read, because {cause}.")))?;
-    LaunchMessage::verify(token, platform, &keys, nonce)
+    LaunchMessage::verify(token, platform, &keys, nonce, app.now())
 }
 
 impl Entry {

@@ -43,7 +43,7 @@ pub(crate) async fn connect(
     new: NewPlatform,
     change: Change,
 ) -> Result<PlatformRecord, ApiError> {
-    let platform = PlatformRecord::new(new)?;
+    let platform = PlatformRecord::new(new, app.now())?;
     prepare(app).await?;
     let key = RecordKey::platform(platform.id);
     match app.journal.commit(change.put(key, Expect::Absent, &platform)?).await {
@@ -65,7 +65,7 @@ pub(super) async fn connect_or_renew(
     new: NewPlatform,
     change: Change,
 ) -> Result<PlatformRecord, ApiError> {
-    let offered = PlatformRecord::new(new.clone())?;
+    let offered = PlatformRecord::new(new.clone(), app.now())?;
     let Some(Stored { value: known, revision }) = app.accounts.platform(offered.id).await? else {
         return connect(app, caller, new, change).await;
     };

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use tokio::{sync::Mutex, time::Instant};
 use triton_accounts::launches::Refusal;
 use triton_api::{
-    PlatformId, clock,
+    PlatformId,
     rest::lti::{LtiRefusal, REFUSALS_MAX},
 };
 use triton_http::ApiError;
@@ -43,7 +43,7 @@ struct RefusalsRecord {
 pub(crate) async fn all(app: &App) -> Result<Vec<LtiRefusal>, StoreError> {
     let stored = app.store.get::<RefusalsRecord>(&RecordKey::refused_launches()).await?;
     let mut refusals = stored.map(|stored| stored.value.refusals).unwrap_or_default();
-    refusals.retain(|refusal| refusal.at + KEPT_FOR > clock::now());
+    refusals.retain(|refusal| refusal.at + KEPT_FOR > app.now());
     Ok(refusals)
 }
 
@@ -63,7 +63,7 @@ pub(crate) async fn note(app: &App, platform_id: Option<PlatformId>, refusal: &R
     }
     let deployment_id = refusal.deployment.clone();
     let frame_origin = refusal.frame_origin.clone();
-    let new = LtiRefusal { at: clock::now(), reason, detail, platform_id, deployment_id, frame_origin };
+    let new = LtiRefusal { at: app.now(), reason, detail, platform_id, deployment_id, frame_origin };
     if let Err(error) = decide(&*app.journal, || with(app, &new)).await {
         tracing::warn!(?error, "the list of refused launches lacks this one");
     }

@@ -11,7 +11,7 @@ use triton_accounts::{
     links::new_secret,
 };
 use triton_api::{
-    UserId, clock,
+    UserId,
     rest::{
         account::NAME_CHARS_MAX,
         lti::{NewPlatform, RegistrationLink, route},
@@ -55,7 +55,7 @@ pub(crate) struct RegistrationQuery {
 /// `origin` is the address of this installation.
 pub(crate) async fn create_link(app: &App, caller: &Identity, origin: &str) -> Result<RegistrationLink, ApiError> {
     platforms::prepare(app).await?;
-    let (token, expires_at) = (new_secret(), clock::now() + VALID_FOR);
+    let (token, expires_at) = (new_secret(), app.now() + VALID_FOR);
     let record = RegistrationLinkRecord { v: 1, created_by: caller.user_id(), expires_at };
     app.journal.commit(Change::new().put(RecordKey::registration_link(&token), Expect::Absent, &record)?).await?;
     app.accounts.note(caller, vec![NotedChange::of_access("registration-link-created")]).await;
@@ -83,7 +83,7 @@ pub(crate) async fn register(
     let mut new = described(&description, &address)?;
     // Check the addresses before the platform stores anything.
     let unregistered =
-        PlatformRecord::new(new.clone()).map_err(|error| failed(&error.detail().trim_end_matches('.')))?;
+        PlatformRecord::new(new.clone(), app.now()).map_err(|error| failed(&error.detail().trim_end_matches('.')))?;
     let endpoint = description["registration_endpoint"].as_str().and_then(|text| unregistered.address(text));
     let endpoint = endpoint.ok_or_else(|| failed(&"the platform names no `registration_endpoint` with HTTPS"))?;
     let tool = tool(&site::read(&app.store).await?.name, origin, &description);
@@ -99,7 +99,7 @@ async fn open_link(app: &App, token: &str) -> Result<(Identity, Change), Refusal
     let ended = || Refusal::new("link", "This link was used already, or has expired. Create a new one.");
     let key = RecordKey::registration_link(token);
     let link = app.store.get::<RegistrationLinkRecord>(&key).await?;
-    let link = link.filter(|link| link.value.expires_at > clock::now()).ok_or_else(ended)?;
+    let link = link.filter(|link| link.value.expires_at > app.now()).ok_or_else(ended)?;
     let maker = match link.value.created_by {
         Some(id) => app.accounts.identity_of(id).await?.filter(Identity::is_admin).ok_or_else(ended)?,
         None => Identity::Operator { is_signed: true },

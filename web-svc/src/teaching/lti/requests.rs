@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use thiserror::Error;
 use tokio::{sync::OnceCell, time::Instant};
 use triton_accounts::launches::{PlatformRecord, quoted};
-use triton_api::{PlatformId, clock};
+use triton_api::PlatformId;
 use triton_http::{ApiError, error_chain};
 use url::{Url, form_urlencoded};
 
@@ -137,7 +137,7 @@ pub(super) async fn send_with_token(
     bytes_max: usize,
 ) -> Result<Answer, RequestError> {
     let tokens = || app.lti.0.requests.tokens.lock().unwrap_or_else(PoisonError::into_inner);
-    let known = tokens().get(&(platform.id, scope)).filter(|(_, until)| *until > clock::instant()).cloned();
+    let known = tokens().get(&(platform.id, scope)).filter(|(_, until)| *until > app.clock().instant()).cloned();
     let token = if let Some((token, _)) = known {
         token
     } else {
@@ -155,7 +155,8 @@ pub(super) async fn send_with_token(
 async fn new_token(app: &App, platform: &PlatformRecord, scope: &str) -> Result<(String, Instant), RequestError> {
     let PlatformRecord { client_id, token_url, .. } = platform;
     let claims = json!({"iss": client_id, "sub": client_id, "aud": token_url, "jti": uuid::Uuid::new_v4()});
-    let assertion = ToolKey::of(app).await.and_then(|key| key.sign(claims)).map_err(RequestError::Signing)?;
+    let assertion =
+        ToolKey::of(app).await.and_then(|key| key.sign(claims, app.now())).map_err(RequestError::Signing)?;
     let form = form_urlencoded::Serializer::new(String::new())
         .append_pair("grant_type", "client_credentials")
         .append_pair("client_assertion_type", "urn:ietf:params:oauth:client-assertion-type:jwt-bearer")
@@ -166,7 +167,7 @@ async fn new_token(app: &App, platform: &PlatformRecord, scope: &str) -> Result<
     let post = post
         .header(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
         .header(header::ACCEPT, "application/json");
-    let began = clock::instant();
+    let began = app.clock().instant();
     let Answer { body, .. } = send(post.body(form), SHORT_ANSWER_BYTES_MAX).await?;
     let seconds = body["expires_in"].as_u64().unwrap_or(60).min(TOKEN_SECONDS_MAX).saturating_sub(TOKEN_MARGIN_SECONDS);
     let token = body["access_token"].as_str().ok_or(RequestError::NoToken)?;

@@ -4,6 +4,7 @@
 //! does not work in constant time.
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
+use jiff::Timestamp;
 use openssl::{
     error::ErrorStack,
     hash::MessageDigest,
@@ -13,7 +14,6 @@ use openssl::{
 };
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use triton_api::clock;
 use triton_http::ApiError;
 use triton_metadata::journal::{Change, Expect, decide};
 use triton_records::RecordKey;
@@ -68,8 +68,8 @@ impl ToolKey {
     }
 
     /// Adds the times to these claims, and signs them as a JWT.
-    pub(super) fn sign(&self, mut claims: Value) -> Result<String, ApiError> {
-        let now = clock::now().as_second();
+    pub(super) fn sign(&self, mut claims: Value, now: Timestamp) -> Result<String, ApiError> {
+        let now = now.as_second();
         (claims["iat"], claims["exp"]) = (json!(now - BACKDATED_SECONDS), json!(now + VALID_SECONDS));
         let header = json!({"alg": "RS256", "typ": "JWT", "kid": self.id()});
         let content = [header, claims].map(|part| URL_SAFE_NO_PAD.encode(part.to_string())).join(".");

@@ -138,9 +138,10 @@ impl Export<'_> {
         let Some(Stored { value: collection, .. }) = unless_newer(self.app.store.collection(id).await)? else {
             return Ok(None);
         };
-        let shown = shown_id(&self.person, &collection);
+        let shown = shown_id(&self.person, &collection, self.app.now());
         item.insert("collection_id".to_owned(), json!(shown));
-        Ok((shown == id && may_collection(&self.person, Action::Watch, &collection)).then_some(collection))
+        Ok((shown == id && may_collection(&self.person, Action::Watch, &collection, self.app.now()))
+            .then_some(collection))
     }
 }
 

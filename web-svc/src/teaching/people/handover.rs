@@ -4,7 +4,7 @@
 
 use triton_accounts::{Identity, NotedChange, records::UserRecord};
 use triton_api::{
-    CollectionId, ProblemType, StreamId, UserId, VideoId, clock,
+    CollectionId, ProblemType, StreamId, UserId, VideoId,
     rest::{
         account::Role,
         collection::CollectionPatch,
@@ -257,6 +257,6 @@ impl<'a> Leaver<'a> {
     }
 
     fn has(&self, link: &LinkRecord) -> bool {
-        link.created_by == Some(self.id) && link.is_live(clock::now())
+        link.created_by == Some(self.id) && link.is_live(self.app.now())
     }
 }

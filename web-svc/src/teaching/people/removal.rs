@@ -87,6 +87,6 @@ async fn trash(app: &App, caller: &Identity, person: UserId, id: VideoId) -> Res
         }
     }
     let video = for_trash(app, person, id).await?.filter(|video| video.check_received().is_ok());
-    let Some(permit) = video.and_then(|video| Permit::of_caller(caller, &video)) else { return Ok(false) };
+    let Some(permit) = video.and_then(|video| Permit::of_caller(caller, &video, app.now())) else { return Ok(false) };
     deletion::delete(app, &permit, |_| Ok(())).await.map(|()| true)
 }

@@ -7,7 +7,7 @@ use std::{
 };
 
 use triton_accounts::Identity;
-use triton_api::{UnknownFields, clock};
+use triton_api::UnknownFields;
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, Revision},
@@ -50,7 +50,7 @@ impl<'a> HeldMark<'a> {
         let key = RecordKey::task(&task, &Uuid::now_v7().simple().to_string());
         let record = TaskRecord {
             v: 1,
-            began_at: clock::now(),
+            began_at: app.now(),
             task,
             by: caller.user_id(),
             process: app.process_id.to_string(),
@@ -68,9 +68,9 @@ impl<'a> HeldMark<'a> {
     pub(super) async fn take_over(app: &'a App, mark: Mark, patience: Duration) -> Result<Option<Self>, JournalError> {
         let (key, Stored { value: record, revision }) = mark;
         let is_left_to_process = if record.outlives_request {
-            *record.process != *app.process_id || clock::now() < record.began_at + patience.min(RETRY_AFTER)
+            *record.process != *app.process_id || app.now() < record.began_at + patience.min(RETRY_AFTER)
         } else {
-            clock::now() < record.began_at + patience
+            app.now() < record.began_at + patience
         };
         if is_left_to_process && app.membership.is_live(&record.process) {
             return Ok(None);

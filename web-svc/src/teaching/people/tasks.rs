@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tracing::Instrument as _;
 use triton_accounts::Identity;
-use triton_api::{ProblemType, UserId, clock};
+use triton_api::{ProblemType, UserId};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Change, Expect},
@@ -72,7 +72,7 @@ async fn finish_earlier(app: &App, own: &HeldMark<'_>) -> Result<(), ApiError> {
         if first.0 == own.key && !first.1.value.is_resumed {
             return Ok(());
         }
-        if app.shutdown.is_cancelled() || clock::now() > own.record.began_at + WAIT_MAX {
+        if app.shutdown.is_cancelled() || app.now() > own.record.began_at + WAIT_MAX {
             break;
         }
         if let Some(earlier) = HeldMark::take_over(app, first, Duration::ZERO).await? {
@@ -166,7 +166,7 @@ impl BackgroundWork for InterruptedTasks {
 
     async fn wait(&mut self) {
         if std::mem::replace(&mut self.has_started, true) {
-            clock::sleep(ROUND_INTERVAL).await;
+            self.app.clock().sleep(ROUND_INTERVAL).await;
         }
     }
 

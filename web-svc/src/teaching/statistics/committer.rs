@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::{RawValue, to_raw_value};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use triton_api::{CollectionId, UserId, VideoId, clock};
+use triton_api::{CollectionId, UserId, VideoId};
 use triton_http::background::{self, BackgroundWork, jittered};
 use triton_metadata::{
     journal::{CHANGE_BYTES_MAX, CHANGE_OPS_MAX, Change, Expect, JournalError},
@@ -107,7 +107,7 @@ impl Committer {
         }
         let (change, additions) = self.next_batch().await?;
         let done = self.done + additions;
-        let record = ProgressRecord { v: 1, done, expires_at: clock::now() + PROGRESS_KEPT };
+        let record = ProgressRecord { v: 1, done, expires_at: self.app.now() + PROGRESS_KEPT };
         self.commits += 1;
         metrics::counter!("triton_statistics_commits_total").increment(1);
         self.app.journal.commit(change.put(key, Expect::unchanged(progress.as_ref()), &record)?).await?;
@@ -180,7 +180,7 @@ async fn with_counters(store: &Store, id: VideoId, added: &Counters) -> Result<O
     let expect = Expect::unchanged(stored.as_ref());
     let owners =
         stored.is_none().then(|| (RecordKey::video(id).into(), Expect::At(video.revision))).into_iter().collect();
-    let (file, today) = (video.value.file_id(), today());
+    let (file, today) = (video.value.file_id(), today(store.now()));
     let mut counters = stored.map(|stored| stored.value.0).unwrap_or_default().up_to_date(file, today);
     counters.add(added.clone().up_to_date(file, today));
     Ok(to_raw_value(&Deflated(counters)).ok().map(|value| Write { key, expect, value, owners, message: None }))
@@ -201,7 +201,7 @@ async fn with_attendance(
     let (mut record, mut owners) = (added.clone(), Vec::new());
     if let Some(before) = stored.map(|stored| stored.value).filter(|before| before.belongs_to(&home.value)) {
         record.clone_from(&before);
-        record.add(added);
+        record.add(added, store.now());
         if record == before {
             return Ok(None);
         }
@@ -223,6 +223,6 @@ async fn with_grade(store: &Store, person: UserId, added: &GradeRecord) -> Resul
         return Ok(None);
     }
     let owners = Vec::from_iter(stored.is_none().then_some((owner, Expect::At(user.revision))));
-    let message = grade.is_owed().then(|| scores::message(person, &grade));
+    let message = grade.is_owed().then(|| scores::message(person, &grade, store.now()));
     Ok(to_raw_value(&grade).ok().map(|value| Write { key, expect, value, owners, message }))
 }

@@ -85,7 +85,10 @@ mod tests {
     fn video() -> VideoRecord {
         let published = json!({"generation": 1, "duration_ms": 200_000, "width": 640, "height": 360, "renditions": [],
             "poster": true, "storyboard": true});
-        patched(&VideoRecord::uploading(VideoId::generate(), None, "a.mp4"), json!({"published": published}))
+        patched(
+            &VideoRecord::uploading(VideoId::generate(), None, "a.mp4", jiff::Timestamp::now()),
+            json!({"published": published}),
+        )
     }
 
     fn view(video: &VideoRecord, start_ms: u64, end_ms: u64, today: Date) -> Counters {

@@ -7,7 +7,7 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_accounts::launches::{Grading, Launch};
 use triton_api::{
-    CollectionId, Generation, PlatformId, UnknownFields, UserId, VideoId, clock,
+    CollectionId, Generation, PlatformId, UnknownFields, UserId, VideoId,
     rest::statistics::{FINISHED_PERCENT, PlayReport},
 };
 use triton_http::ApiError;
@@ -67,7 +67,7 @@ pub(crate) enum ColumnGrade {
 
 impl GradeRecord {
     /// The empty record for the link of a launch, if that is graded.
-    pub(crate) fn of_launch(launch: &Launch) -> Option<Self> {
+    pub(crate) fn of_launch(launch: &Launch, now: Timestamp) -> Option<Self> {
         Some(Self {
             v: 1,
             platform: launch.platform,
@@ -82,7 +82,7 @@ impl GradeRecord {
             needs_check: false,
             has_other_grade: false,
             is_gone: false,
-            expires_at: clock::now() + KEPT_FOR,
+            expires_at: now + KEPT_FOR,
             rest: UnknownFields::new(),
         })
     }
@@ -165,7 +165,7 @@ pub(crate) fn record(
     for grade in grades {
         let needs_check = report.begins_view && grade.grading.is_readable;
         if parts != 0 || needs_check {
-            let added = GradeRecord { parts, needs_check, expires_at: clock::now() + KEPT_FOR, ..grade.clone() };
+            let added = GradeRecord { parts, needs_check, expires_at: app.now() + KEPT_FOR, ..grade.clone() };
             app.reports.pending.add_grade(person, added);
         }
     }

@@ -20,9 +20,9 @@ mod sweeper;
 
 use std::{ops::Range, sync::Arc};
 
-use jiff::{civil::Date, tz::TimeZone};
+use jiff::{Timestamp, civil::Date, tz::TimeZone};
 use triton_api::{
-    Generation, ProblemType, clock,
+    Generation, ProblemType,
     rest::statistics::{PlayReport, REPORT_RANGES_MAX},
 };
 use triton_http::ApiError;
@@ -47,11 +47,12 @@ impl Reports {
         video: &VideoRecord,
         report: &PlayReport,
         generation: Option<Generation>,
+        now: Timestamp,
     ) -> Result<(), ApiError> {
         let played = Played::checked(video, report, generation)?;
         self.pending.check_room()?;
         let is_new_viewer = self.allowances.spend(reporter, video.id, &played).await?;
-        self.pending.add_counters(video.id, Counters::of_report(video, &played, is_new_viewer, today()));
+        self.pending.add_counters(video.id, Counters::of_report(video, &played, is_new_viewer, today(now)));
         Ok(())
     }
 }
@@ -99,6 +100,6 @@ fn middle_ms(part: usize, parts: usize, duration_ms: u64) -> u64 {
     u64::try_from(middle).unwrap_or(duration_ms)
 }
 
-fn today() -> Date {
-    TimeZone::UTC.to_datetime(clock::now()).date()
+fn today(now: Timestamp) -> Date {
+    TimeZone::UTC.to_datetime(now).date()
 }

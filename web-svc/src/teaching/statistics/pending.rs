@@ -5,6 +5,7 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
+use jiff::Timestamp;
 use triton_api::{CollectionId, ProblemType, UserId, VideoId};
 use triton_http::ApiError;
 use triton_records::RecordKey;
@@ -51,8 +52,14 @@ impl Pending {
         self.lock().counters.entry(video).or_default().add(counters);
     }
 
-    pub(super) fn add_attendance(&self, collection: CollectionId, person: UserId, record: AttendanceRecord) {
-        self.lock().attendance.entry((collection, person)).and_modify(|sum| sum.add(&record)).or_insert(record);
+    pub(super) fn add_attendance(
+        &self,
+        collection: CollectionId,
+        person: UserId,
+        record: AttendanceRecord,
+        now: Timestamp,
+    ) {
+        self.lock().attendance.entry((collection, person)).and_modify(|sum| sum.add(&record, now)).or_insert(record);
     }
 
     /// The sums of a person that the store may lack, the earliest first.

@@ -3,15 +3,11 @@
 use jiff::SignedDuration;
 use reqwest::Method;
 use serde_json::json;
-use triton_api::clock;
 
 use super::sharing::first_segment;
 use crate::{
     NO_ENCODING,
-    support::{
-        callers::People,
-        test_app::{TestApp, pass_hours},
-    },
+    support::{callers::People, test_app::TestApp},
 };
 
 #[tokio::test]
@@ -20,7 +16,7 @@ async fn link_ends_and_withheld_video_appears_at_the_chosen_time() {
     let People { anonymous, owner, .. } = People::of(&web).await;
     let private = web.video().of(&owner).visibility("private").create().await;
     let withheld = format!("/api/v1/videos/{}", web.video().of(&owner).create().await);
-    let time = clock::now() + SignedDuration::from_mins(90);
+    let time = web.now() + SignedDuration::from_mins(90);
     owner.send(Method::PATCH, &withheld, json!({"available_from": time}), 200).await;
     let link =
         owner.send(Method::POST, &format!("/api/v1/videos/{private}/links"), json!({"expires_at": time}), 201).await;
@@ -28,7 +24,7 @@ async fn link_ends_and_withheld_video_appears_at_the_chosen_time() {
     let segment = first_segment(&anonymous, &anonymous.send(Method::POST, &open, json!({}), 200).await).await;
 
     for (of_link, of_withheld, listed) in [(200, 404, 0), (404, 200, 1)] {
-        pass_hours(1);
+        web.pass_hours(1);
         anonymous.send(Method::POST, &open, json!({}), of_link).await;
         assert_eq!([anonymous.get(&segment).await.0, anonymous.get(&withheld).await.0], [of_link, of_withheld]);
         assert_eq!(anonymous.json("/api/v1/videos").await["items"].as_array().unwrap().len(), listed);
@@ -41,13 +37,13 @@ async fn trash_and_unused_sessions_last_thirty_days() {
     let People { anonymous, owner, viewer, .. } = People::of(&web).await;
     let video = format!("/api/v1/videos/{}", web.video().of(&owner).create().await);
     assert_eq!(owner.status(Method::DELETE, &video).await, 204);
-    pass_hours(30 * 24 - 1);
+    web.pass_hours(30 * 24 - 1);
     owner.send(Method::POST, &format!("{video}/restore"), json!({}), 200).await;
     assert_eq!(owner.status(Method::DELETE, &video).await, 204);
-    pass_hours(2);
+    web.pass_hours(2);
     assert_eq!(viewer.get("/api/v1/sessions").await.0, 401);
 
-    pass_hours(30 * 24 - 1);
+    web.pass_hours(30 * 24 - 1);
     web.tidy_until(async || web.node().info().await.unwrap().blobs == 0).await;
     anonymous.sign_in("owner").await.send(Method::POST, &format!("{video}/restore"), json!({}), 404).await;
 }

@@ -9,7 +9,7 @@ use crate::{
     support::{
         authenticator::{Authenticator, own_path, program_of},
         callers::{Caller, PASSWORD, People},
-        test_app::{TestApp, pass_hours, service_log},
+        test_app::{TestApp, service_log},
     },
 };
 
@@ -67,7 +67,8 @@ async fn second_factor_needs_the_password_and_each_code_works_once() {
 async fn second_factor_limits_guesses_and_no_new_password_gets_around_it() {
     let web = TestApp::start(NO_ENCODING).await;
     let People { anonymous, admin, owner, viewer, .. } = People::of(&web).await;
-    let (app, account) = (Authenticator::set_up(&owner).await, own_path(&owner).await);
+    let app = Authenticator::set_up(&owner).await.following(web.clock());
+    let account = own_path(&owner).await;
     let (program, _) = program_of(&owner).await;
     for _ in 0..10 {
         app.sign_in(&anonymous, "wrong", 401).await;
@@ -76,7 +77,7 @@ async fn second_factor_limits_guesses_and_no_new_password_gets_around_it() {
     let new_password = json!({"password": PASSWORD, "current_password": PASSWORD});
     send_without_session(&program, Method::PATCH, &account, new_password.clone()).await;
     app.sign_in(&anonymous, &app.code(1), 429).await;
-    pass_hours(1);
+    web.pass_hours(1);
     app.sign_in(&anonymous, "wrong", 401).await;
     app.sign_in(&anonymous, &app.code(1), 429).await;
 
@@ -87,7 +88,8 @@ async fn second_factor_limits_guesses_and_no_new_password_gets_around_it() {
     app.sign_in(&anonymous, &app.code(1), 200).await;
 
     // Somebody who knew the former password cannot finish a set-up later, and lock the person out.
-    let (pending, (thief, _)) = (Authenticator::begin(&viewer).await, program_of(&viewer).await);
+    let pending = Authenticator::begin(&viewer).await.following(web.clock());
+    let (thief, _) = program_of(&viewer).await;
     viewer.send(Method::PATCH, &own_path(&viewer).await, new_password, 200).await;
     thief.send(Method::PUT, &pending.path, json!({"code": pending.code(0)}), 409).await;
 }

@@ -2,7 +2,6 @@
 
 use reqwest::Method;
 use serde_json::json;
-use triton_api::clock;
 use triton_metadata::store::wait_for_change;
 use triton_records::RecordKey;
 use triton_testkit::{Work, eventually};
@@ -13,7 +12,7 @@ use crate::{
     api::collections::{School, VIDEOS, loans::lend, pending_edits::cut},
     support::{
         callers::{Caller, People},
-        test_app::{TestApp, pass_hours, service_log},
+        test_app::{TestApp, service_log},
     },
 };
 
@@ -30,7 +29,7 @@ async fn mark(web: &TestApp, admin: &Caller, task: serde_json::Value) {
     let process = admin.json("/api/v1/admin/cluster").await["leader"].take();
     let by = user_id(admin, "admin").await;
     let key = RecordKey::task(&serde_json::from_value(task.clone()).unwrap(), "1");
-    web.put_record(key, json!({"v": 1, "began_at": clock::now(), "task": task, "by": by, "process": process})).await;
+    web.put_record(key, json!({"v": 1, "began_at": web.now(), "task": task, "by": by, "process": process})).await;
 }
 
 /// A school whose owner has lent a video, and was disabled during a handover to this person. Returns the video's path, too.
@@ -74,7 +73,7 @@ async fn service_finishes_an_interrupted_end_of_the_year() {
     admin.add_person("ben", "viewer", &["7b"]).await;
     let run = json!({
         "v": 1, "number": 1, "plan_digest": "", "steps": [{"kind": "move", "from": "7b", "to": "8b"}], "steps_total": 1,
-        "steps_done": 0, "started_at": clock::now(),
+        "steps_done": 0, "started_at": web.now(),
     });
     web.put_record(RecordKey::year_end(), run).await;
     mark(&web, &admin, json!({"kind": "year-end"})).await;
@@ -91,11 +90,11 @@ async fn interrupted_import_and_restore_become_warnings_and_lapse() {
     let web = TestApp::start(NO_ENCODING).await;
     let local = Caller::anonymous(&web.origin);
     for key in [RecordKey::metadata_import(), RecordKey::restore()] {
-        web.put_record(key, json!({"v": 1, "began_at": clock::now()})).await;
+        web.put_record(key, json!({"v": 1, "began_at": web.now()})).await;
     }
-    pass_hours(2);
+    web.pass_hours(2);
     assert_eq!(unfinished(&local).await, ["warning restore-unfinished", "warning import-unfinished"]);
-    pass_hours(30 * 24);
+    web.pass_hours(30 * 24);
     assert!(unfinished(&local).await.is_empty() && !web.running().store().is_receiving_records().await.unwrap());
 }
 

@@ -13,7 +13,7 @@ use crate::{
     support::{
         backups::Backups,
         callers::{Caller, PASSWORD, People},
-        test_app::{TestApp, pass_hours},
+        test_app::TestApp,
     },
 };
 
@@ -148,7 +148,7 @@ async fn concurrent_and_repeated_requests_move_each_class_once() {
     let forgotten = school.people.owner.add_collection(json!({"title": "Forgotten"})).await;
     admin.send(Method::POST, YEAR_END, json!({"number": 2, "archive": [forgotten]}), 200).await;
     assert_eq!(school.proposal().await["moves"], json!([]));
-    pass_hours(91 * 24);
+    school.web.pass_hours(91 * 24);
     let next = admin.sign_in("admin").await.json(YEAR_END).await;
     assert_eq!((&next["proposal"]["number"], &next["proposal"]["moves"]), (&json!(3), &moves(&[("8b", "9b")])));
 }

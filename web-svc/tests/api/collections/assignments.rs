@@ -3,7 +3,7 @@
 use jiff::{SignedDuration, Timestamp};
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_api::{LinkId, clock, rest::hand_in::HAND_IN_LINKS_MAX};
+use triton_api::{LinkId, rest::hand_in::HAND_IN_LINKS_MAX};
 use triton_metadata::journal::{Change, Expect};
 use triton_records::{LinkRecord, RecordKey};
 
@@ -12,13 +12,10 @@ use super::{
     hand_ins::{append, begin, send_clip},
     id, token,
 };
-use crate::{
-    NO_ENCODING,
-    support::{callers::Caller, test_app::pass_hours},
-};
+use crate::{NO_ENCODING, support::callers::Caller};
 
-fn in_hours(hours: i64) -> Timestamp {
-    clock::now() + SignedDuration::from_hours(hours)
+fn in_hours(school: &School, hours: i64) -> Timestamp {
+    school.web.now() + SignedDuration::from_hours(hours)
 }
 
 /// Lets the editor set an assignment. Returns its path and its token.
@@ -66,12 +63,12 @@ async fn all_assignments_outlive_their_maker_at_new_addresses() {
 async fn upload_that_began_in_time_has_one_more_day() {
     let school = School::start(NO_ENCODING).await;
     let pupil = &school.pupil;
-    let (_, token) = assign(&school, json!({"expires_at": in_hours(1)})).await;
+    let (_, token) = assign(&school, json!({"expires_at": in_hours(&school, 1)})).await;
     let upload = begin(pupil, &token, 100).await.unwrap();
-    pass_hours(20);
+    school.web.pass_hours(20);
     assert_eq!(begin(pupil, &token, 100).await, Err(404));
     assert_eq!(append(pupil, &upload, &token, b"x").await, 204);
-    pass_hours(6);
+    school.web.pass_hours(6);
     assert_eq!(append(pupil, &upload, &token, b"x").await, 404);
 }
 
@@ -92,12 +89,12 @@ async fn instructions_stay_until_an_edit_names_them() {
 async fn full_year_drops_removed_assignments_first_and_hides_no_hand_in() {
     let school = School::start(NO_ENCODING).await;
     let School { editor, pupil, course, .. } = &school;
-    let (first, token) = assign(&school, json!({"name": "Poem", "expires_at": in_hours(1)})).await;
+    let (first, token) = assign(&school, json!({"name": "Poem", "expires_at": in_hours(&school, 1)})).await;
     let video = send_clip(&school, pupil, &token).await;
     fill(&school, HAND_IN_LINKS_MAX - 1).await;
     let (last, _) = assign(&school, json!({})).await;
     editor.send(Method::POST, &collection(course, "/hand-in-links"), json!({}), 409).await;
-    pass_hours(2);
+    school.web.pass_hours(2);
     assert_eq!(editor.status(Method::DELETE, &last).await, 204);
     assign(&school, json!({})).await;
     let others = collection(course, "/videos?without_assignment=true");
@@ -144,13 +141,13 @@ async fn deleted_collection_leaves_no_record_of_its_assignments() {
 async fn notices_follow_the_listing_and_the_date() {
     let school = School::start(NO_ENCODING).await;
     let School { editor, pupil, .. } = &school;
-    let (path, _) = assign(&school, json!({"expires_at": in_hours(73)})).await;
+    let (path, _) = assign(&school, json!({"expires_at": in_hours(&school, 73)})).await;
     assert!(notices(pupil).await.is_empty());
     editor.send(Method::PATCH, &path, json!({"listed": true}), 200).await;
     assert_eq!(notices(pupil).await, ["assignment"]);
-    pass_hours(2);
+    school.web.pass_hours(2);
     assert_eq!(notices(pupil).await, ["assignment-due", "assignment"]);
-    editor.send(Method::PATCH, &path, json!({"expires_at": in_hours(100)}), 200).await;
+    editor.send(Method::PATCH, &path, json!({"expires_at": in_hours(&school, 100)}), 200).await;
     assert_eq!(notices(pupil).await, ["assignment"]);
     editor.send(Method::PATCH, &path, json!({"listed": false}), 200).await;
     assert!(notices(pupil).await.is_empty());

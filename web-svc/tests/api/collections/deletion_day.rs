@@ -3,22 +3,17 @@
 use jiff::{SignedDuration, civil::Date, tz::TimeZone};
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_api::clock;
 use triton_metadata::store::catalog_copies::CatalogCopies;
 use triton_testkit::{Work, eventually};
 
 use super::{School, VIDEOS, collection, titles};
 use crate::{
     NO_ENCODING, SETTLE_DEADLINE,
-    support::{
-        backups::Backups,
-        callers::Caller,
-        test_app::{TestApp, pass_hours},
-    },
+    support::{backups::Backups, callers::Caller, test_app::TestApp},
 };
 
-fn day_in(days: i64) -> Date {
-    TimeZone::UTC.to_datetime(clock::now() + SignedDuration::from_hours(days * 24)).date()
+fn day_in(school: &School, days: i64) -> Date {
+    TimeZone::UTC.to_datetime(school.web.now() + SignedDuration::from_hours(days * 24)).date()
 }
 
 /// Lends a new video of the course to a new collection of the pupil's class. Returns both.
@@ -39,11 +34,11 @@ async fn own_videos_and_attendance_go_on_the_day_and_lent_videos_stay() {
     let mut school = School::start(NO_ENCODING).await;
     let (owner, course) = (school.people.owner.clone(), collection(&school.course, ""));
     let (own, (lent, _)) = (school.lecture("Own").await, lend_one(&school).await);
-    for wrong in [day_in(-1).to_string(), "2201-01-01".to_owned()] {
+    for wrong in [day_in(&school, -1).to_string(), "2201-01-01".to_owned()] {
         owner.send(Method::PATCH, &course, json!({"delete_on": wrong}), 422).await;
     }
-    school.editor.send(Method::PATCH, &course, json!({"delete_on": day_in(2)}), 403).await;
-    school.edit_course(json!({"delete_on": day_in(2), "takes_attendance": true})).await;
+    school.editor.send(Method::PATCH, &course, json!({"delete_on": day_in(&school, 2)}), 403).await;
+    school.edit_course(json!({"delete_on": day_in(&school, 2), "takes_attendance": true})).await;
     school.editor.send(Method::PATCH, &course, json!({"delete_on": null}), 403).await;
     let played = json!({"begins_view": true, "played": [{"start_ms": 0, "end_ms": 900}]});
     school.pupil.send(Method::POST, &format!("{VIDEOS}/{lent}/attendance"), played, 204).await;
@@ -51,7 +46,7 @@ async fn own_videos_and_attendance_go_on_the_day_and_lent_videos_stay() {
     let records = async || school.web.running().store().list::<Value>("attendance/", 9).await.unwrap().len();
     assert_eq!(records().await, 1);
 
-    pass_hours(3 * 24);
+    school.web.pass_hours(3 * 24);
     assert_emptied(&school.web, &owner, &course).await;
     assert_eq!(titles(&owner.json(&format!("{course}/videos")).await), ["Lent"]);
     assert_eq!(records().await, 0);
@@ -65,7 +60,7 @@ async fn restores_keep_loans_and_ends_and_a_passed_day_waits_for_the_owner() {
     const METADATA: &str = "/api/v1/admin/metadata";
     let (mut school, mut backups) = (School::start(NO_ENCODING).await, Backups::in_directory());
     let (admin, course) = (school.people.admin.clone(), collection(&school.course, ""));
-    let ((lent, borrower), day, end) = (lend_one(&school).await, day_in(2), "2199-01-01T00:00:00Z");
+    let ((lent, borrower), day, end) = (lend_one(&school).await, day_in(&school, 2), "2199-01-01T00:00:00Z");
     school.lecture("Own").await;
     school.edit(&lent, json!({"available_until": end})).await;
     school.edit_course(json!({"delete_on": day, "archived": true, "available_until": end})).await;
@@ -76,13 +71,15 @@ async fn restores_keep_loans_and_ends_and_a_passed_day_waits_for_the_owner() {
     backups.variables.push(("TRITON_TOKEN", token["secret"].as_str().unwrap().to_owned()));
     backups.run(&school.web, "create --renditions", 0);
     backups.variables.clear();
-    let copies = CatalogCopies::beside(&school.web.data_dir().join("catalog.db"));
+    let copies = CatalogCopies::beside(&school.web.data_dir().join("catalog.db"), school.web.clock().clone());
     copies.copy_now().await.unwrap();
     let copy = school.dir.path().join("catalog.db");
     std::fs::copy(&copies.list().unwrap()[0].path, &copy).unwrap();
 
-    pass_hours(3 * 24);
     let (imported, restored) = (TestApp::start(NO_ENCODING).await, TestApp::start(NO_ENCODING).await);
+    for web in [&imported, &restored, &school.web] {
+        web.pass_hours(3 * 24);
+    }
     let import = async |caller: &Caller| {
         let request = caller.request(Method::POST, &format!("{METADATA}?without_nodes=true")).body(export.clone());
         assert_eq!(request.send().await.unwrap().status(), 200);

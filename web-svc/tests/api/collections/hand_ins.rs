@@ -6,10 +6,7 @@ use reqwest::{Method, RequestBuilder};
 use serde_json::{Value, json};
 
 use super::{School, VIDEOS, collection, id, titles, token};
-use crate::{
-    NO_ENCODING,
-    support::{callers::Caller, test_app::pass_hours},
-};
+use crate::{NO_ENCODING, support::callers::Caller};
 
 fn tus(sender: &Caller, method: Method, path: &str, token: &str) -> RequestBuilder {
     sender.request(method, path).header("tus-resumable", "1.0.0").header("hand-in-token", token)
@@ -230,12 +227,12 @@ async fn later_date_opens_an_expired_link_again_but_no_ended_one() {
     let school = School::start(NO_ENCODING).await;
     let School { people, editor, course, .. } = &school;
     let links = collection(course, "/hand-in-links");
-    let in_an_hour = triton_api::clock::now() + jiff::SignedDuration::from_hours(1);
+    let in_an_hour = school.web.now() + jiff::SignedDuration::from_hours(1);
     let created = editor.send(Method::POST, &links, json!({"name": "Poem", "expires_at": in_an_hour}), 201).await;
     let link = format!("{links}/{}", id(&created));
     let page = format!("/api/v1/hand-in-links/{}", token(&created));
     let later = json!({"expires_at": "2100-01-01T00:00:00Z"});
-    pass_hours(2);
+    school.web.pass_hours(2);
     assert_eq!(people.anonymous.status(Method::GET, &page).await, 404);
     editor.send(Method::PATCH, &link, json!({"expires_at": in_an_hour}), 422).await;
 

@@ -3,12 +3,11 @@
 use jiff::SignedDuration;
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_api::clock;
 
 use super::{
     School, VIDEOS, collection, hand_ins::hand_in, id, loans::lend, plays, segment, titles, ways_to_watch::LATER,
 };
-use crate::{NO_ENCODING, api::videos::replacements::replace, support::test_app::pass_hours};
+use crate::{NO_ENCODING, api::videos::replacements::replace};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn copy_leaves_out_a_loan_that_has_not_begun() {
@@ -43,11 +42,11 @@ async fn sender_watches_a_hand_in_only_until_its_end() {
     let school = School::start(NO_ENCODING).await;
     let video = hand_in(&school, &school.pupil).await;
     let path = format!("{VIDEOS}/{video}");
-    let end = clock::now() + SignedDuration::from_hours(1);
+    let end = school.web.now() + SignedDuration::from_hours(1);
     school.edit(&video, json!({"available_until": end})).await;
     assert_eq!(school.pupil.status(Method::GET, &path).await, 200);
 
-    pass_hours(2);
+    school.web.pass_hours(2);
     assert_eq!(school.pupil.status(Method::GET, &path).await, 404);
     assert_ne!(school.people.owner.json(&path).await["audience"]["includes_sender"], true);
 }

@@ -5,7 +5,6 @@ use std::time::Duration;
 use jiff::{SignedDuration, Timestamp};
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_api::clock;
 use triton_metadata::journal::{Change, Expect};
 use triton_records::RecordKey;
 use triton_testkit::eventually;
@@ -196,7 +195,7 @@ async fn janitor_ends_a_loan_whose_lender_lost_the_right_just_before_a_crash() {
     lend(&school.people.owner, video, second, 200).await;
     let key = RecordKey::from(RecordKey::collection(second.parse().unwrap()));
     let record = json!({"v": 1, "id": second, "title": "Second", "description": "", "order": "manual", "visibility": "internal",
-        "access": {}, "editors": {"users": [], "groups": []}, "links": [], "hand_in_links": [], "created_at": clock::now()});
+        "access": {}, "editors": {"users": [], "groups": []}, "links": [], "hand_in_links": [], "created_at": school.web.now()});
     assert!(watches(&school.people.viewer, video).await);
     school
         .web
@@ -296,7 +295,7 @@ async fn addresses_end_with_their_time_and_the_archive_closes_only_lists_and_han
     }
 
     let before = segment(&pupil.json(&path).await);
-    let in_hours = |hours: i64| -> Timestamp { clock::now() + SignedDuration::from_hours(hours) };
+    let in_hours = |hours: i64| -> Timestamp { school.web.now() + SignedDuration::from_hours(hours) };
     people
         .owner
         .send(Method::PATCH, &path, json!({"available_from": LATER, "available_until": in_hours(1)}), 422)
@@ -319,7 +318,7 @@ async fn addresses_end_with_their_time_and_the_archive_closes_only_lists_and_han
         for download in [&opened["collection"]["download"], &opened["items"][0]["download"]] {
             assert_eq!(people.anonymous.get(download.as_str().unwrap()).await.0 == 200, expected[1]);
         }
-        clock::advance(Duration::from_hours(2));
+        school.web.clock().advance(Duration::from_hours(2));
     }
     open_link(&school, &link, 404).await;
     assert_eq!(people.anonymous.get(&hand_in).await.0, 404);

@@ -5,7 +5,6 @@ use std::time::Duration;
 use jiff::SignedDuration;
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_api::clock;
 use triton_testkit::eventually;
 
 use super::{
@@ -57,7 +56,7 @@ async fn many_videos_make_one_notice_for_those_who_may_watch_them() {
     assert!(unread(&people.viewer).await.is_empty());
 
     people.owner.send(Method::DELETE, &format!("{VIDEOS}/{}", ids[0]), json!({}), 204).await;
-    school.edit(&ids[1], json!({"available_from": clock::now() + SignedDuration::from_hours(2)})).await;
+    school.edit(&ids[1], json!({"available_from": school.web.now() + SignedDuration::from_hours(2)})).await;
     assert_eq!(unread(pupil).await, ["New in “Biology”: “Cell 3”"]);
     school.edit(&ids[2], json!({"shared_with": {"users": ["viewer"]}})).await;
     assert_eq!(unread(&people.viewer).await, ["owner shared “Cell 3” with you"]);
@@ -69,7 +68,7 @@ async fn many_videos_make_one_notice_for_those_who_may_watch_them() {
 async fn notices_appear_at_their_time_while_they_hold() {
     let school = School::start(NO_ENCODING).await;
     let School { people, pupil, editor, course, .. } = &school;
-    let in_days = |days: i64| clock::now() + SignedDuration::from_hours(24 * days);
+    let in_days = |days: i64| school.web.now() + SignedDuration::from_hours(24 * days);
     let video = school.web.video().of(&people.owner).title("Mitosis").visibility("private").create().await;
     school.edit(&video, json!({"collection": course, "available_from": in_days(1)})).await;
     school.edit(&video, json!({"available_from": in_days(2)})).await;
@@ -80,9 +79,9 @@ async fn notices_appear_at_their_time_while_they_hold() {
     school.edit_course(json!({"due_at": in_days(5), "delete_on": in_days(32).strftime("%F").to_string()})).await;
     read(pupil).await;
     read(editor).await;
-    clock::advance(Duration::from_hours(30));
+    school.web.clock().advance(Duration::from_hours(30));
     assert!(unread(pupil).await.is_empty());
-    clock::advance(Duration::from_hours(44));
+    school.web.clock().advance(Duration::from_hours(44));
     assert_eq!(unread(pupil).await, ["“Biology” is due in 2 days", "New in “Biology”: “Mitosis”"]);
     assert!(unread(editor).await[0].starts_with("The videos of “Biology” go to the trash in 2"));
     school.edit_course(json!({"due_at": null, "delete_on": null})).await;
@@ -149,7 +148,7 @@ async fn notices_follow_a_renamed_group_and_not_its_name() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn administrators_are_warned_of_a_deletion_when_no_manager_is_left() {
     let school = School::start(NO_ENCODING).await;
-    let day = (clock::now() + SignedDuration::from_hours(48)).strftime("%F").to_string();
+    let day = (school.web.now() + SignedDuration::from_hours(48)).strftime("%F").to_string();
     school.edit_course(json!({"delete_on": day})).await;
     school.edit_person(&school.people.owner, json!({"disabled": true})).await;
     assert!(unread(&school.people.admin).await.is_empty());

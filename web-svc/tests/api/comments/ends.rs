@@ -3,7 +3,7 @@
 use jiff::{SignedDuration, tz::TimeZone};
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_api::{CommentId, UserId, VideoId, clock};
+use triton_api::{CommentId, UserId, VideoId};
 use triton_records::{CommentRecord, DiscussionId};
 use triton_testkit::{Work, eventually, fast_forward};
 
@@ -14,10 +14,7 @@ use crate::{
         accounts::many_people::user_id,
         collections::{School, collection, loans, unzip},
     },
-    support::{
-        callers::Caller,
-        test_app::{TestApp, pass_hours},
-    },
+    support::{callers::Caller, test_app::TestApp},
 };
 
 async fn records(web: &TestApp) -> usize {
@@ -37,7 +34,7 @@ async fn comments_end_with_their_author_their_collection_and_their_video() {
     let (mut school, video) = lesson().await;
     // A leader has crashed before it could delete this one.
     let lost = DiscussionId { video_id: VideoId::generate(), collection_id: None };
-    let record = CommentRecord::new(lost, UserId::LOCAL, "lost".to_owned());
+    let record = CommentRecord::new(lost, UserId::LOCAL, "lost".to_owned(), school.web.now());
     school.web.put_record(CommentRecord::key(CommentId::generate()), json!(record)).await;
     school.web.restart().await;
     assert_swept_to(&school.web, 0).await;
@@ -65,9 +62,9 @@ async fn comments_end_with_their_author_their_collection_and_their_video() {
     assert_eq!(read(editor, &video, "").await, ["home"]);
     assert_swept_to(web, 4).await;
 
-    let day = TimeZone::UTC.to_datetime(clock::now() + SignedDuration::from_hours(48)).date();
+    let day = TimeZone::UTC.to_datetime(web.now() + SignedDuration::from_hours(48)).date();
     owner.send(Method::PATCH, &collection(course, ""), json!({"delete_on": day}), 200).await;
-    pass_hours(3 * 24);
+    web.pass_hours(3 * 24);
     web.round(Work::DeletionDays).await;
     assert_swept_to(web, 3).await;
     assert_eq!(owner.status(Method::DELETE, &video).await, 204);
@@ -89,9 +86,9 @@ async fn closed_discussion_stays_closed_after_the_day_of_deletion() {
     let closed = json!({"closed": true, "collection": course});
     people.owner.send(Method::PATCH, &format!("{video}/discussion"), closed, 200).await;
 
-    let day = TimeZone::UTC.to_datetime(clock::now() + SignedDuration::from_hours(48)).date();
+    let day = TimeZone::UTC.to_datetime(web.now() + SignedDuration::from_hours(48)).date();
     people.owner.send(Method::PATCH, &collection(course, ""), json!({"delete_on": day}), 200).await;
-    pass_hours(3 * 24);
+    web.pass_hours(3 * 24);
     web.round(Work::DeletionDays).await;
     assert!(read(pupil, &video, "").await.is_empty());
     write(pupil, &video, json!({"text": "second"}), 409).await;

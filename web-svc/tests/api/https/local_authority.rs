@@ -6,20 +6,13 @@ use jiff::{SignedDuration, Timestamp};
 use openssl::{hash::MessageDigest, x509::X509};
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_api::{
-    clock,
-    secret::{ClusterSecret, SignedScope},
-};
+use triton_api::secret::{ClusterSecret, SignedScope};
 use triton_testkit::{clips, eventually};
 
 use super::LocalSite;
 use crate::{
     SETTLE_DEADLINE,
-    support::{
-        callers::PASSWORD,
-        test_app::{pass_hours, service_log},
-        tls_site::trusting,
-    },
+    support::{callers::PASSWORD, test_app::service_log, tls_site::trusting},
 };
 
 /// Sends a request in HTTP/2, and returns the status and the body.
@@ -74,13 +67,13 @@ async fn authority_lasts_and_renews_the_certificate() {
     let client = trusting(site.authority.as_bytes()).build().unwrap();
     assert_eq!(client.get(format!("{}/readyz", site.url)).send().await.unwrap().status(), 200);
 
-    pass_hours(24 * 61);
+    site.web.pass_hours(24 * 61);
     let admin = site.admin.sign_in("admin").await;
     eventually(SETTLE_DEADLINE, || async {
         let certificate: Value = admin.json("/api/v1/admin/health").await["certificate"].take();
         assert_eq!(certificate["authority_fingerprint"], fingerprint.as_str());
         let end: Timestamp = certificate["expires_at"].as_str().unwrap().parse().unwrap();
-        end.duration_since(clock::now()) > SignedDuration::from_hours(24 * 80)
+        end.duration_since(site.web.now()) > SignedDuration::from_hours(24 * 80)
     })
     .await;
 }

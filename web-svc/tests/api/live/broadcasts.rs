@@ -4,7 +4,6 @@ use std::{fs, time::Duration};
 
 use reqwest::Method;
 use serde_json::json;
-use triton_api::clock;
 use triton_testkit::{eventually, rtmp_argument};
 
 use crate::{
@@ -93,7 +92,7 @@ async fn returning_sender_continues_with_another_size_and_sound() {
 
     // Nobody returns.
     eventually(SETTLE_DEADLINE, || async {
-        clock::advance(Duration::from_secs(5));
+        web.clock().advance(Duration::from_secs(5));
         room.owner.json(&path).await["live"].is_null()
     })
     .await;
@@ -106,7 +105,7 @@ async fn returning_sender_continues_with_another_size_and_sound() {
     frames.dedup();
     assert_eq!(frames, (0..300).collect::<Vec<_>>());
 
-    clock::advance(Duration::from_hours(13));
+    web.clock().advance(Duration::from_hours(13));
     room.owner.send(Method::PATCH, &path, json!({"title": "Yesterday"}), 200).await;
     web.tidy_until(|| async { blobs_named(&web, "run-") == 0 }).await;
 }

@@ -7,7 +7,6 @@ use std::{
 
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_api::clock;
 use triton_testkit::{eventually, rtmp_argument};
 
 use crate::{
@@ -67,9 +66,9 @@ async fn one_sender_has_a_stream_until_somebody_ends_it() {
         .await;
     room.end(&path).await;
     assert_stopped(sender, "was ended");
-    clock::advance(Duration::from_secs(20));
+    web.clock().advance(Duration::from_secs(20));
     room.assert_refused(&clip, "was ended").await;
-    clock::advance(Duration::from_secs(180));
+    web.clock().advance(Duration::from_secs(180));
     let sender = room.send(ENDLESS, &clip, "").await;
     let next = room.next_video(&path).await;
     assert_kept(&room, &path, "ended").await;
@@ -112,7 +111,7 @@ async fn encoder_that_continues_a_broadcast_clears_the_last_refusal() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn stream_stays_closed_to_a_retrying_encoder_until_its_owner_reopens_it() {
-    let (_web, people, room) = start(&[]).await;
+    let (web, people, room) = start(&[]).await;
     room.owner.send(Method::PATCH, &room.path(), json!({"visibility": "public"}), 200).await;
     let clip = room.clip(2, "128:72", "");
     let sender = room.send(ENDLESS, &clip, "").await;
@@ -124,7 +123,7 @@ async fn stream_stays_closed_to_a_retrying_encoder_until_its_owner_reopens_it() 
     let other = format!("/api/v1/videos/{}", other["id"].as_str().unwrap());
     room.end(&other).await;
     for pause_seconds in [30, 55, 90, 140] {
-        clock::advance(Duration::from_secs(pause_seconds));
+        web.clock().advance(Duration::from_secs(pause_seconds));
         assert_refused_as(&room, &clip, "reopen the stream", "ended").await;
     }
 
@@ -171,7 +170,7 @@ async fn broadcast_follows_the_audience_the_key_and_the_rights_of_its_stream() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn limits_end_a_broadcast_and_keep_its_video() {
-    let (_web, people, room) = start(&["--broadcast-bitrate-max=500000", "--broadcast-minutes-max=1"]).await;
+    let (web, people, room) = start(&["--broadcast-bitrate-max=500000", "--broadcast-minutes-max=1"]).await;
     let (small, large) = (room.clip(2, "64:36", "-an"), room.file("flv"));
     let noise = ["-f", "lavfi", "-i", "testsrc2=s=256x144:d=2,noise=alls=80:allf=t"].map(str::to_owned);
     make(&large, &noise, "-c:v libx264 -preset ultrafast -qp 10");
@@ -187,7 +186,7 @@ async fn limits_end_a_broadcast_and_keep_its_video() {
     people.admin.send(Method::PATCH, &creator, json!({"quota_bytes": 5000}), 200).await;
     assert_stopped(room.send("-readrate 10 -stream_loop -1", &small, "").await, "space is full");
     assert_kept(&room, &room.next_video("").await, "quota").await;
-    clock::advance(Duration::from_secs(60));
+    web.clock().advance(Duration::from_secs(60));
     assert_refused_as(&room, &small, "space is full", "quota").await;
 
     // A broadcast without any slice leaves nothing behind.

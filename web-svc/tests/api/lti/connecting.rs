@@ -10,7 +10,7 @@ use crate::{
     api::accounts::sessions::tritonctl,
     support::{
         callers::{Caller, PASSWORD, People},
-        test_app::{TestApp, pass_hours},
+        test_app::TestApp,
     },
 };
 
@@ -50,7 +50,7 @@ async fn registration_link_connects_one_platform() {
         teacher.send(Method::POST, &format!("{}/member-check", teacher.course_path()), json!({}), 200).await;
     }
     let link = new_link().await;
-    pass_hours(8 * 24);
+    web.pass_hours(8 * 24);
     assert_eq!(refusal(&register(&latecomer, &link).await), "link");
     assert!(!latecomer.has_tool());
 }

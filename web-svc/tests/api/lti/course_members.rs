@@ -5,7 +5,7 @@ use serde_json::json;
 use triton_testkit::{Dialect, MemberList, Work};
 
 use super::{Campus, DIALECTS, VIDEOS, items, text, watch};
-use crate::support::{callers::People, test_app::pass_hours};
+use crate::support::callers::People;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leavers_stop_being_expected_without_anybody_asking() {
@@ -17,7 +17,7 @@ async fn leavers_stop_being_expected_without_anybody_asking() {
     let missing = async || teacher.json(&list).await["not_begun"].as_array().unwrap().clone();
     assert_eq!(missing().await.len(), 2);
     campus.platform.unenrol("ben", "bio");
-    pass_hours(7);
+    campus.web.pass_hours(7);
     campus.web.round(Work::CourseMembers).await;
     assert_eq!(missing().await.len(), 1);
     assert_eq!(missing().await[0]["name"], anna.user().await["name"]);

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_api::clock;
 use triton_testkit::{Dialect, Visit, Work, eventually};
 
 use super::{Campus, LAUNCH, Launched, VIDEOS};
@@ -47,7 +46,7 @@ impl Graded {
     pub(super) async fn report(&self, learner: &Caller, range_ms: [u64; 2]) -> Value {
         let answer = learner.send(Method::POST, &self.path(), view(&[range_ms]), 200).await;
         self.campus.web.round(Work::Statistics).await;
-        clock::advance(WATCHING_PAUSE);
+        self.campus.web.clock().advance(WATCHING_PAUSE);
         answer
     }
 

@@ -9,7 +9,7 @@ use super::{Campus, LAUNCH, Launched, VIDEOS, items, platforms_of, text, watch};
 use crate::{
     SETTLE_DEADLINE,
     api::{collections::hand_ins, statistics::course::view},
-    support::{callers::People, test_app::pass_hours},
+    support::callers::People,
 };
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -31,7 +31,7 @@ async fn joining_needs_a_fresh_sign_in_and_can_be_undone() {
     let token = text(&creator.send(Method::POST, "/api/v1/tokens", new, 201).await["secret"]);
     let script = anonymous.with("script", "authorization", format!("Bearer {token}"));
     assert!(script.request(Method::POST, &platforms).json(&body).send().await.unwrap().status().is_client_error());
-    pass_hours(1);
+    campus.web.pass_hours(1);
     teacher.join(creator, 401).await;
     assert_eq!(watch(creator, &lecture).await, 404);
 

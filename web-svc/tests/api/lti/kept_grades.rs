@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use triton_api::clock;
 use triton_records::OutboxRecord;
 use triton_testkit::{Dialect, eventually};
 
@@ -44,19 +43,19 @@ async fn platform_that_never_shows_its_grade_gets_the_score_after_a_day() {
     let visit = graded.visit();
     platform.fail_results();
     graded.report(&graded.launch(&visit).await.caller, [0, 1000]).await;
-    let reported_at = clock::now();
+    let reported_at = graded.campus.web.now();
     eventually(SETTLE_DEADLINE, async || {
         let waiting = graded.campus.web.running().store().list::<OutboxRecord>("outbox/", 1).await.unwrap();
         let Some((_, message)) = waiting.first() else { return true };
-        if let Ok(pause) = Duration::try_from(message.value.not_before.duration_since(clock::now())) {
+        if let Ok(pause) = Duration::try_from(message.value.not_before.duration_since(graded.campus.web.now())) {
             // The clock moves in full seconds.
-            clock::advance(pause + Duration::from_secs(1));
+            graded.campus.web.clock().advance(pause + Duration::from_secs(1));
         }
         false
     })
     .await;
     assert_eq!(platform.grade(&visit), Some(100.0));
-    let waited_hours = clock::now().duration_since(reported_at).as_hours();
+    let waited_hours = graded.campus.web.now().duration_since(reported_at).as_hours();
     assert!((12..36).contains(&waited_hours), "{waited_hours}");
 }
 

@@ -3,18 +3,17 @@
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use reqwest::Method;
 use serde_json::{Value, json};
-use triton_api::clock;
 use triton_testkit::{Dialect, LearningPlatform, Visit, eventually};
 
 use super::{Campus, Launched, claim, connect, items, refusal, watch};
-use crate::{SETTLE_DEADLINE, support::test_app::pass_hours};
+use crate::SETTLE_DEADLINE;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn wrong_launches_are_refused_with_their_reason_and_create_nothing() {
     let campus = Campus::start(Dialect::Canvas).await;
     let (platform, admin, visit) = (&campus.platform, &campus.people.admin, Visit::instructor("tom", "bio").picking());
     for (name, value, reason) in [
-        ("exp".to_owned(), json!(clock::now().as_second() - 600), "expired"),
+        ("exp".to_owned(), json!(campus.web.now().as_second() - 600), "expired"),
         ("aud".to_owned(), json!("another tool"), "audience"),
         ("aud".to_owned(), json!(["another tool"]), "audience"),
         ("azp".to_owned(), json!("another tool"), "audience"),
@@ -71,9 +70,9 @@ async fn wrong_launches_are_refused_with_their_reason_and_create_nothing() {
 
     // The memory of used launches has an end, so an old login must not work with a fresh token.
     let mut late = other;
-    pass_hours(2);
-    late.claims["iat"] = clock::now().as_second().into();
-    late.claims["exp"] = (clock::now().as_second() + 60).into();
+    campus.web.pass_hours(2);
+    late.claims["iat"] = campus.web.now().as_second().into();
+    late.claims["exp"] = (campus.web.now().as_second() + 60).into();
     assert_eq!(refusal(&late.post(&platform.sign(&late.claims), &[]).await), "state");
 }
 

@@ -7,10 +7,7 @@ use triton_testkit::{Dialect, Visit};
 use super::{Campus, LAUNCH, Launched, VIDEOS, items, text, watch};
 use crate::{
     api::collections::{plays, segment},
-    support::{
-        callers::{PASSWORD, People},
-        test_app::pass_hours,
-    },
+    support::callers::{PASSWORD, People},
 };
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -59,7 +56,7 @@ async fn course_is_a_private_collection_that_instructors_edit_and_learners_watch
     assert_eq!([&visiting.user().await["role"], &teacher.user().await["role"]], ["viewer", "creator"]);
     assert_eq!(watch(&visiting, &lecture).await, 404);
     visiting.send(Method::PATCH, &visiting.course_path(), json!({"title": "Mine"}), 403).await;
-    pass_hours(13);
+    campus.web.pass_hours(13);
     assert_eq!(watch(&anna, &lecture).await, 401);
 }
 

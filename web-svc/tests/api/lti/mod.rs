@@ -42,6 +42,8 @@ struct Campus {
 impl Campus {
     async fn start(dialect: Dialect) -> Self {
         let (web, platform) = (TestApp::start(NO_ENCODING).await, LearningPlatform::start(dialect).await);
+        let clock = web.clock().clone();
+        platform.follow(move || clock.now());
         let people = People::of(&web).await;
         let path = connect(&people.admin, &platform, &web.origin).await;
         Self { web, people, platform, path }

@@ -7,7 +7,7 @@ use triton_testkit::Work;
 
 use crate::support::{
     callers::Caller,
-    test_app::{TestApp, pass_hours, service_log},
+    test_app::{TestApp, service_log},
 };
 
 /// The sum of a field over all periods.
@@ -73,7 +73,7 @@ async fn history_adds_up_rounds_and_processes_for_a_day() {
     for (field, sum) in [("played_ms", 3000), ("hd_ms", 2000), ("waited_ms", 30), ("starts", 3), ("slow_starts", 1)] {
         assert_eq!(total(&web, field).await, sum, "{field}");
     }
-    pass_hours(24);
+    web.pass_hours(24);
     report(&web, 720, 0).await;
     web.round(Work::Experience).await;
     assert_eq!(total(&web, "starts").await, 1);

@@ -1,7 +1,6 @@
 //! Cancelled, expired and interrupted uploads.
 
 use jiff::SignedDuration;
-use triton_api::clock;
 use triton_metadata::{
     journal::{Change, Expect, Journal as _, SqliteJournal},
     store::Store,
@@ -14,7 +13,7 @@ use crate::{
     NO_ENCODING, SETTLE_DEADLINE,
     support::{
         sized_clip::clip,
-        test_app::{TestApp, pass_hours},
+        test_app::TestApp,
         tus_client::{Answer, Tus, id_of},
     },
 };
@@ -52,10 +51,10 @@ async fn upload_is_gone_while_its_video_is_deleted() {
 }
 
 /// The time until the upload expires according to a response, in hours.
-fn hours_left(answer: &Answer) -> i64 {
+fn hours_left(web: &TestApp, answer: &Answer) -> i64 {
     let expires_at = jiff::fmt::rfc2822::parse(answer.header("upload-expires").unwrap()).unwrap().timestamp();
     // A few seconds have passed since the response was written.
-    (expires_at.duration_since(clock::now()) + SignedDuration::from_mins(5)).as_hours()
+    (expires_at.duration_since(web.now()) + SignedDuration::from_mins(5)).as_hours()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -65,10 +64,10 @@ async fn upload_expires_a_day_after_its_last_byte() {
     for headers in [vec![], vec![("upload-concat", "partial")]] {
         let path = tus.create(content.len(), &headers).await;
         for (from, to) in [(0, 100_000), (100_000, 150_000)] {
-            pass_hours(23);
-            assert_eq!(hours_left(&tus.head(&path).await), 1);
+            web.pass_hours(23);
+            assert_eq!(hours_left(&web, &tus.head(&path).await), 1);
             let answer = tus.patch(&path, from as u64, &content[from..to]).await;
-            assert_eq!((answer.status, hours_left(&answer)), (204, 24), "{headers:?} {from}");
+            assert_eq!((answer.status, hours_left(&web, &answer)), (204, 24), "{headers:?} {from}");
         }
     }
 }
@@ -79,9 +78,9 @@ async fn expired_upload_is_deleted_completely() {
     let tus = Tus::new(&web);
     let path = tus.create(content.len(), &[]).await;
     assert_eq!(tus.patch(&path, 0, &content[..PART + 5]).await.status, 204);
-    pass_hours(12);
+    web.pass_hours(12);
     let other = tus.create(content.len(), &[]).await;
-    pass_hours(13);
+    web.pass_hours(13);
     web.tidy_until(|| async { tus.head(&path).await.status == 404 }).await;
     web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
     let remaining: Vec<_> = web.videos().await.iter().map(|video| video.id.to_string()).collect();

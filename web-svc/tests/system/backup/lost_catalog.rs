@@ -50,7 +50,10 @@ pub(crate) async fn make_a_copy(web: &mut WebService) {
 async fn day_of_deletion_that_has_passed_waits_after_a_recovery() {
     let (mut web, id) = (WebService::start(NO_ENCODING).await, CollectionId::generate());
     web.process.kill();
-    let course = patched(&CollectionRecord::new(id, None), json!({"title": "Biology", "delete_on": "2020-01-01"}));
+    let course = patched(
+        &CollectionRecord::new(id, None, jiff::Timestamp::now()),
+        json!({"title": "Biology", "delete_on": "2020-01-01"}),
+    );
     let store = Store::open(&web.data_dir().join("catalog.db"), Durability::Full).await.unwrap();
     let change = Change::new().put_imported(RecordKey::collection(id), Expect::Absent, &course).unwrap();
     SqliteJournal::new(store.clone()).commit(change).await.unwrap();

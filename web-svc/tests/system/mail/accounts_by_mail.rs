@@ -8,7 +8,6 @@ use super::{MailServer, add_pupil, address, token, until_outbox_is_empty};
 use crate::support::{
     authenticator::Authenticator,
     callers::{Caller, PASSWORD},
-    test_app::pass_hours,
 };
 
 const RESETS: &str = "/api/v1/password-resets";
@@ -38,7 +37,7 @@ async fn forgotten_password_gives_a_link_for_one_hour_and_reveals_no_account() {
     }
     assert_eq!(anybody.status(Method::GET, &format!("{first}0")).await, 404, "the end is signed");
 
-    pass_hours(1);
+    web.pass_hours(1);
     assert_eq!(anybody.status(Method::GET, &first).await, 404);
     anybody.send(Method::POST, RESETS, json!({"name": "ida"}), 202).await;
     let (last, chosen) = (link(4).await, json!({"password": "a new password"}));

@@ -7,10 +7,7 @@ use serde_json::{Value, json};
 use triton_testkit::{Work, fast_forward};
 
 use super::{MailServer, PUBLIC_URL, add_pupil, token, until_outbox_is_empty};
-use crate::support::{
-    callers::Caller,
-    test_app::{TestApp, pass_hours},
-};
+use crate::support::{callers::Caller, test_app::TestApp};
 
 /// Creates a course that records attendance, after the mailer has noted its starting point.
 async fn course(web: &TestApp, admin: &Caller, title: &str) -> String {
@@ -42,7 +39,7 @@ async fn many_videos_make_one_mail_at_once_or_daily_until_people_unsubscribe() {
     mail_notices(&web).await;
     let mail = server.mail("ida", 1).await;
     assert_eq!(mail["headers"]["subject"], "25 new videos in “Biology”");
-    pass_hours(24);
+    web.pass_hours(24);
     mail_notices(&web).await;
     assert_eq!(server.mail("tom", 1).await["headers"]["subject"], "25 neue Videos in „Biology“");
     until_outbox_is_empty(&web).await;

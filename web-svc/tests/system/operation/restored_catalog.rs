@@ -74,12 +74,13 @@ async fn uploads_that_were_completed_after_the_backup_keep_their_originals() {
     web.process.kill();
 
     // These are the records of a backup from the middle of both uploads.
-    let receiving = patched(&VideoRecord::uploading(form, None, "a"), json!({"uploader": "gone"}));
+    let receiving =
+        patched(&VideoRecord::uploading(form, None, "a", jiff::Timestamp::now()), json!({"uploader": "gone"}));
     let upload = json!({"v": 1, "id": resumable, "kind": "single", "state": "open", "offset_bytes": 0, "token": 1,
         "len_bytes": fs::metadata(&clip).unwrap().len(), "touched_at": Timestamp::now(), "expires_at": Timestamp::now()});
     let change = Change::new().put_imported(RecordKey::video(form), Expect::Anything, &receiving).unwrap();
     let change = change.put(RecordKey::upload(resumable), Expect::Anything, &upload).unwrap();
-    let waiting = VideoRecord::uploading(resumable, None, "b");
+    let waiting = VideoRecord::uploading(resumable, None, "b", jiff::Timestamp::now());
     let change = change.put_imported(RecordKey::video(resumable), Expect::Anything, &waiting).unwrap();
     let store = Store::open(&web.data_dir().join("catalog.db"), Durability::Full).await.unwrap();
     SqliteJournal::new(store.clone()).commit(change).await.unwrap();

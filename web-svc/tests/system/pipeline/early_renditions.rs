@@ -17,7 +17,7 @@ use crate::{
     READY_DEADLINE,
     support::{
         fixture::{clicks, frame_numbers, make, numbered},
-        test_app::{TestApp, pass_hours},
+        test_app::TestApp,
     },
     system::several_services::installation::Installation,
 };
@@ -196,10 +196,10 @@ async fn early_renditions_of_a_ready_video_expire_after_twelve_hours() {
     let id = web.upload(&clip(dir.path())).await.id;
     web.ready(id, READY_DEADLINE).await;
     let status = async |file| get_whole(format!("{}/media/{id}/1/{file}", web.origin)).await.status();
-    pass_hours(11);
+    web.pass_hours(11);
     assert_eq!(status("early/seg-00040.m4s").await, 200);
     assert_eq!(early_blobs(&web, id).await, 4);
-    pass_hours(2);
+    web.pass_hours(2);
     web.tidy_until(async || early_blobs(&web, id).await == 0 && pieces(&web).await.is_empty()).await;
     assert_eq!(status("early/seg-00050.m4s").await, 404);
     assert_eq!(status("audio-0-early/seg-00020.m4s").await, 200, "the page keeps this address");

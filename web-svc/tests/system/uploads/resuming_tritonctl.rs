@@ -14,7 +14,7 @@ use crate::{
     support::{
         callers::{Caller, People},
         sized_clip::clip,
-        test_app::{TestApp, pass_hours},
+        test_app::TestApp,
     },
 };
 
@@ -149,7 +149,7 @@ async fn narrower_audience_of_the_second_start_applies() {
 async fn expired_upload_starts_again() {
     let setup = Setup::start().await;
     setup.after_first_part(UPLOAD).await.kill();
-    pass_hours(25);
+    setup.web.pass_hours(25);
     assert_eq!(setup.run(UPLOAD)["state"], "queued");
     assert_eq!(setup.proxy.accepted_bytes(), PART + LARGE);
 }

@@ -138,9 +138,15 @@ mod tests {
     use crate::people::spreadsheets::people_file;
 
     fn preview(file: &str) -> PeopleImport {
-        let anna = UserRecord::new("anna".to_owned(), "Anna Berg".to_owned(), Role::Creator, vec!["7b".to_owned()]);
+        let anna = UserRecord::new(
+            "anna".to_owned(),
+            "Anna Berg".to_owned(),
+            Role::Creator,
+            vec!["7b".to_owned()],
+            jiff::Timestamp::now(),
+        );
         let groups = ["7b", "Art, advanced"].map(str::to_owned).into();
-        plan(people_file::read(file.as_bytes()).unwrap(), &[anna], &groups)
+        plan(people_file::read(file.as_bytes(), jiff::Timestamp::now()).unwrap(), &[anna], &groups)
     }
 
     #[test]
@@ -181,8 +187,16 @@ mod tests {
 
     #[test]
     fn file_that_once_gave_only_user_names_can_be_imported_again() {
-        let ida = UserRecord::new("BergIda".to_owned(), "BergIda".to_owned(), Role::Viewer, Vec::new());
-        let file = people_file::read(b"name,longName,foreName,klasse.name\nBergIda,Berg,Ida,7b").unwrap();
+        let ida = UserRecord::new(
+            "BergIda".to_owned(),
+            "BergIda".to_owned(),
+            Role::Viewer,
+            Vec::new(),
+            jiff::Timestamp::now(),
+        );
+        let file =
+            people_file::read(b"name,longName,foreName,klasse.name\nBergIda,Berg,Ida,7b", jiff::Timestamp::now())
+                .unwrap();
         assert_eq!(plan(file, &[ida], &BTreeSet::new()).people[0].added_groups, ["7b"]);
     }
 
@@ -194,8 +208,15 @@ mod tests {
             ("username,Member Name\nida,Ida Berg", "ida"),
         ] {
             for (stored, problems) in [(former, 0), ("Ida Berg", 0), ("Ida Roth", 1)] {
-                let ida = UserRecord::new("ida".to_owned(), stored.to_owned(), Role::Viewer, Vec::new());
-                let import = plan(people_file::read(text.as_bytes()).unwrap(), &[ida], &BTreeSet::new());
+                let ida = UserRecord::new(
+                    "ida".to_owned(),
+                    stored.to_owned(),
+                    Role::Viewer,
+                    Vec::new(),
+                    jiff::Timestamp::now(),
+                );
+                let import =
+                    plan(people_file::read(text.as_bytes(), jiff::Timestamp::now()).unwrap(), &[ida], &BTreeSet::new());
                 assert_eq!(import.problems.len(), problems, "{stored}: {text}");
             }
         }

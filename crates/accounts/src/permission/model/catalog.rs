@@ -3,6 +3,7 @@
 use tempfile::TempDir;
 use tokio::runtime::{Builder, Runtime};
 use triton_api::{CollectionId, VideoId};
+use triton_http::Clock;
 use triton_metadata::{
     journal::{Change, Expect, Journal as _, JournalError, SqliteJournal},
     store::{Durability, Store, Stored},
@@ -24,6 +25,10 @@ impl Catalog {
         let dir = tempfile::tempdir().unwrap();
         let store = runtime.block_on(Store::open(&dir.path().join("catalog.db"), Durability::Full)).unwrap();
         Self { journal: SqliteJournal::new(store.clone()), store, runtime, _dir: dir }
+    }
+
+    pub(super) fn clock(&self) -> &Clock {
+        self.store.clock()
     }
 
     pub(super) fn video(&self, id: VideoId) -> Stored<VideoRecord> {

@@ -9,7 +9,7 @@ use triton_records::{
 
 use super::{
     rights::without_waiting,
-    world::{Caller, Issued, World, has_ended},
+    world::{Caller, Issued, World},
 };
 use crate::{
     finds,
@@ -24,16 +24,16 @@ impl World {
         for (at, video) in self.videos.iter().enumerate() {
             let collections = self.collections_of(video);
             let state = MediaState::of(video, &collections);
-            let is_open = state.audience() != MediaAudience::GrantOnly;
+            let is_open = state.audience(self.now()) != MediaAudience::GrantOnly;
             for caller in self.callers() {
                 let identity = self.identity(caller);
                 let reason = match caller {
-                    Caller::Guest(link) if audience::admits_guests(video, (&collections).into(), link) => {
+                    Caller::Guest(link) if audience::admits_guests(video, (&collections).into(), link, self.now()) => {
                         Some((Reason::Link(link), None))
                     }
-                    _ => reason_to_play(&identity, video, &collections, None),
+                    _ => reason_to_play(&identity, video, &collections, None, self.now()),
                 };
-                let plays = is_open || reason.is_some_and(|(reason, _)| reason.holds(&state));
+                let plays = is_open || reason.is_some_and(|(reason, _)| reason.holds(&state, self.now()));
                 assert_eq!(plays, self.watches(caller, video), "the player of {caller:?} {}", self.trace());
                 if let Some((reason, ends_at)) = reason {
                     new.push(Issued {
@@ -57,7 +57,9 @@ impl World {
         let count = grants.len();
         grants.retain(|Issued { video, grant, ends_at, .. }| {
             let counts = |holder: Holder| holder.counts(self.user(holder.id).map(|user| user.access_epoch));
-            !has_ended(*ends_at) && grant.holder.is_none_or(counts) && grant.reason.holds(&states[*video])
+            ends_at.is_none_or(|end| end > self.now())
+                && grant.holder.is_none_or(counts)
+                && grant.reason.holds(&states[*video], self.now())
         });
         // The holder of a grant could watch the former version, so a pending edit takes nothing from them.
         let videos: Vec<VideoRecord> = self.videos.iter().map(without_waiting).collect();
@@ -72,7 +74,9 @@ impl World {
     pub(super) fn check_ids(&self) {
         for unlisted in self.collections.iter().filter(|one| one.visibility == Visibility::Unlisted) {
             let identities = self.callers().into_iter().map(|caller| self.identity(caller));
-            for identity in identities.filter(|one| may_know_id(one, unlisted) || finds(one, unlisted)) {
+            for identity in
+                identities.filter(|one| may_know_id(one, unlisted, self.now()) || finds(one, unlisted, self.now()))
+            {
                 for video in &self.videos {
                     let known = self.collections_of(video);
                     let mut unknown = known.clone();
@@ -80,7 +84,7 @@ impl World {
                     {
                         one.visibility = Visibility::Private;
                     }
-                    let watches = |collections| may(&identity, Action::Watch, video, collections);
+                    let watches = |collections| may(&identity, Action::Watch, video, collections, self.now());
                     assert!(!watches(&known) || watches(&unknown), "{identity:?} learns an id {}", self.trace());
                 }
             }

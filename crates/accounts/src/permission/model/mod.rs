@@ -9,7 +9,6 @@ mod steps;
 mod world;
 
 use jiff::SignedDuration;
-use triton_api::clock;
 use triton_records::audience::Use;
 
 use self::world::World;
@@ -26,7 +25,7 @@ fn no_change_lets_anybody_watch_more_than_they_may() {
     for seed in 0..SEEDS {
         let mut world = World::new(seed);
         for _ in 0..STEPS {
-            clock::advance(STEP.unsigned_abs());
+            world.catalog.clock().advance(STEP.unsigned_abs());
             world.note_breaks();
             world.step();
             ended_grants += world.check_grants();

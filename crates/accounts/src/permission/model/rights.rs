@@ -68,14 +68,14 @@ impl World {
         let collections = self.collections_of(video);
         let home = collections.home.as_ref();
         let link = if let Caller::Guest(link) = caller { Some(link) } else { None };
-        let is_guest = link.is_some_and(|link| audience::admits_guests(video, (&collections).into(), link));
+        let is_guest = link.is_some_and(|link| audience::admits_guests(video, (&collections).into(), link, self.now()));
         let right = |wanted, address| Right { caller, wanted, address };
         let mut rights = Vec::new();
-        if is_guest || may(identity, Action::Watch, video, &collections) {
+        if is_guest || may(identity, Action::Watch, video, &collections, self.now()) {
             rights.push(right(Use::Watch, None));
         }
-        if link.is_some_and(|link| audience::guests_download(video, home, link))
-            || may_download(identity, video, &collections)
+        if link.is_some_and(|link| audience::guests_download(video, home, link, self.now()))
+            || may_download(identity, video, &collections, self.now())
         {
             rights.push(right(Use::Download, None));
         }
@@ -88,7 +88,7 @@ impl World {
                     one.visibility = Visibility::Private;
                 }
             }
-            if is_guest || may_find(identity, video, &known) {
+            if is_guest || may_find(identity, video, &known, self.now()) {
                 rights.push(right(Use::Find, address));
             }
         }
@@ -97,7 +97,7 @@ impl World {
 
     fn is_exempt(&self, caller: Caller, video: &VideoRecord) -> bool {
         let identity = self.identity(caller);
-        may(&identity, Action::Manage, video, &self.collections_of(video))
+        may(&identity, Action::Manage, video, &self.collections_of(video), self.now())
             || identity.user_id().is_some_and(|id| [video.access.owner, video.watching_sender()].contains(&Some(id)))
     }
 }

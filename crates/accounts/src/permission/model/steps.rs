@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use rand::{Rng as _, seq::IndexedRandom as _};
 use serde_json::json;
 use triton_api::{
-    CollectionId, LinkId, PlatformId, UserId, VideoId, clock,
+    CollectionId, LinkId, PlatformId, UserId, VideoId,
     rest::{
         account::Role,
         editing::TimeRange,
@@ -73,9 +73,10 @@ impl World {
 
     /// No video is written between the two commits, so only the collection can tell its pending edits of the break.
     fn withdraw_collection(&mut self) {
+        let now = self.now();
         let at = self.any_collection();
         let end = self.collections[at].available_until;
-        self.edit_collection(at, |collection| collection.available_until = Some(clock::now()));
+        self.edit_collection(at, |collection| collection.available_until = Some(now));
         self.edit_collection(at, |collection| collection.available_until = end);
     }
 
@@ -85,12 +86,13 @@ impl World {
     }
 
     fn change_link(&mut self) {
+        let now = self.now();
         let link = json!({
-            "id": LinkId::generate(), "token": "", "created_at": clock::now(), "expires_at": self.time(),
+            "id": LinkId::generate(), "token": "", "created_at": now, "expires_at": self.time(),
             "download": self.rng.random_bool(0.5),
         });
         let change = |links: &mut Vec<LinkRecord>| match links.first_mut().filter(|link| link.ended_at.is_none()) {
-            Some(link) => link.ended_at = Some(clock::now()),
+            Some(link) => link.ended_at = Some(now),
             None => *links = vec![serde_json::from_value(link).unwrap()],
         };
         let (video, collection) = (self.any_video(), self.any_collection());
@@ -107,10 +109,11 @@ impl World {
     }
 
     fn upload_file(&mut self) {
+        let now = self.now();
         let at = self.any_video();
         let collections = self.collections_of(&self.videos[at]);
         self.edit_video(at, |video| match video.expected_files.as_deref() {
-            Some(&[upload]) => video.stop_expecting(upload, (&collections).into()),
+            Some(&[upload]) => video.stop_expecting(upload, (&collections).into(), now),
             _ => video.expect_file(VideoId::generate()),
         });
     }
@@ -125,24 +128,26 @@ impl World {
 
     /// Makes a loan, moves its start, allows its downloads, or ends it.
     fn lend(&mut self) {
+        let now = self.now();
         let (at, borrower, start) = (self.any_video(), self.any_collection_id(), self.time());
         self.edit_video(at, |video| match video.loans.iter().position(|loan| loan.collection == borrower) {
             Some(place) if start.is_some() => video.loans[place].available_from = start,
             Some(place) if !video.loans[place].allow_download => video.loans[place].allow_download = true,
             Some(place) => drop(video.loans.remove(place)),
             None if video.collection == Some(borrower) => {}
-            None => video.loans.push(LoanRecord::new(borrower, video.access.owner)),
+            None => video.loans.push(LoanRecord::new(borrower, video.access.owner, now)),
         });
     }
 
     fn end_lapsed_loans(&mut self) {
+        let now = self.now();
         for at in 0..self.videos.len() {
             let video = &self.videos[at];
             let collections = self.collections_of(video);
             let stays = |loan: &&LoanRecord| {
                 let lender = self.identity(Caller::Person(loan.lender.unwrap(), None));
                 let borrower = collections.borrowers.iter().find(|borrower| borrower.id == loan.collection);
-                borrower.is_some_and(|borrower| may_lend(&lender, video, collections.home.as_ref(), borrower))
+                borrower.is_some_and(|borrower| may_lend(&lender, video, collections.home.as_ref(), borrower, now))
             };
             let loans = video.loans.iter().filter(stays).cloned().collect();
             self.edit_video(at, |video| video.loans = loans);
@@ -151,14 +156,13 @@ impl World {
 
     /// The copy takes the place of a collection that is deleted.
     fn copy(&mut self) {
+        let now = self.now();
         let (original, deleted, owner) = (self.any_collection_id(), self.any_collection(), self.any_person_id());
         let copy = CollectionId::generate();
-        self.replace_collection(deleted, CollectionRecord::new(copy, Some(owner)));
+        self.replace_collection(deleted, CollectionRecord::new(copy, Some(owner), now));
         for at in 0..self.videos.len() {
-            if audience::of_viewers(&self.videos[at], original)
-                .is_some_and(|one| one.share_times.has_begun(clock::now()))
-            {
-                self.edit_video(at, |video| video.loans.push(LoanRecord::new(copy, Some(owner))));
+            if audience::of_viewers(&self.videos[at], original).is_some_and(|one| one.share_times.has_begun(now)) {
+                self.edit_video(at, |video| video.loans.push(LoanRecord::new(copy, Some(owner), now)));
             }
         }
     }
@@ -183,6 +187,7 @@ impl World {
 
     /// The media model refuses some of these, as it does in the service.
     fn begin_edit(&mut self) {
+        let now = self.now();
         let file = Original {
             len_bytes: 1,
             file_name: "b.mp4".to_owned(),
@@ -192,22 +197,23 @@ impl World {
         };
         let cut = Event::Cut(vec![TimeRange { start_ms: self.rng.random_range(1..5_000), end_ms: 9_000 }]);
         let (at, event) = (self.any_video(), if self.rng.random_bool(0.5) { cut } else { Event::Replaced(file) });
-        self.edit_video(at, |video| drop(video.apply(event)));
+        self.edit_video(at, |video| drop(video.apply(event, now)));
     }
 
     fn end_edit(&mut self) {
+        let now = self.now();
         let fail = |video: &mut VideoRecord| {
             let generation = video.next_generation();
-            if video.apply(Event::Planned(generation)).is_ok() {
-                video.apply(Event::Failed(generation, FailureCause::Server, String::new())).unwrap();
+            if video.apply(Event::Planned(generation), now).is_ok() {
+                video.apply(Event::Failed(generation, FailureCause::Server, String::new()), now).unwrap();
             }
         };
         let at = self.any_video();
         match self.rng.random_range(0..5) {
             0 => self.edit_video(at, fail),
-            1 => self.edit_video(at, |video| drop(video.apply(Event::ReplacementCancelled))),
-            2 => self.edit_video(at, |video| drop(video.apply(Event::CutsUndone(Vec::new())))),
-            _ => self.edit_video(at, encode),
+            1 => self.edit_video(at, |video| drop(video.apply(Event::ReplacementCancelled, now))),
+            2 => self.edit_video(at, |video| drop(video.apply(Event::CutsUndone(Vec::new()), now))),
+            _ => self.edit_video(at, |video| encode(video, now)),
         }
     }
 
@@ -218,6 +224,7 @@ impl World {
 
     /// A launch, a list of members without the person, or the removal of the platform.
     fn change_courses(&mut self) {
+        let now = self.now();
         let (at, place, teaches) = (self.any_person(), self.any_collection(), self.rng.random_bool(0.3));
         let (collection, platform) = (self.collections[place].id, PlatformId::generate());
         match self.rng.random_range(0..6) {
@@ -228,7 +235,7 @@ impl World {
                 let course = CourseId { platform, deployment: String::new(), context: String::new() };
                 self.edit_collection(place, |collection| collection.course = Some(course));
                 self.edit_person(at, |user| {
-                    user.enrol(Enrolment::new(collection, platform, teaches));
+                    user.enrol(Enrolment::new(collection, platform, teaches, now));
                 });
             }
         }
@@ -261,7 +268,7 @@ impl World {
     fn remove_person(&mut self) {
         let (at, groups) = (self.any_person(), self.some_people().groups);
         self.catalog.remove_person(&self.people[at]);
-        self.people[at] = person(Role::Viewer);
+        self.people[at] = person(Role::Viewer, self.now());
         self.people[at].groups = groups;
         self.catalog.add_person(&self.people[at]);
         self.note_breaks();
@@ -301,6 +308,6 @@ impl World {
     /// No time, or one within the next steps. It lies between two of them.
     fn time(&mut self) -> Option<Timestamp> {
         let steps = self.rng.random_range(0..20);
-        self.rng.random_bool(0.5).then(|| clock::now() + STEP * steps + STEP / 2)
+        self.rng.random_bool(0.5).then(|| self.now() + STEP * steps + STEP / 2)
     }
 }

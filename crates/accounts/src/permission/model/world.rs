@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use rand::{SeedableRng as _, rngs::StdRng};
 use serde_json::json;
 use triton_api::{
-    CollectionId, LinkId, UserId, VideoId, clock,
+    CollectionId, LinkId, UserId, VideoId,
     rest::{
         account::{Role, Scope},
         video::Visibility,
@@ -55,19 +55,20 @@ pub(super) struct World {
 
 impl World {
     pub(super) fn new(seed: u64) -> Self {
+        let catalog = Catalog::new();
+        let now = catalog.clock().now();
         let roles = [Role::Creator, Role::Creator, Role::Viewer, Role::Viewer];
-        let people: Vec<UserRecord> = roles.into_iter().map(person).collect();
-        let collection = |owner: usize| CollectionRecord::new(CollectionId::generate(), Some(people[owner].id));
+        let people: Vec<UserRecord> = roles.into_iter().map(|role| person(role, now)).collect();
+        let collection = |owner: usize| CollectionRecord::new(CollectionId::generate(), Some(people[owner].id), now);
         let collections = vec![collection(0), collection(0), collection(1)];
         let video = |home: &CollectionRecord| {
-            let mut video = VideoRecord::uploading(VideoId::generate(), home.access.owner, "a.mp4");
+            let mut video = VideoRecord::uploading(VideoId::generate(), home.access.owner, "a.mp4", now);
             (video.visibility, video.collection) = (Visibility::Private, Some(home.id));
-            video.apply(Event::Received(1)).unwrap();
-            encode(&mut video);
+            video.apply(Event::Received(1), now).unwrap();
+            encode(&mut video, now);
             video
         };
         let videos: Vec<VideoRecord> = collections.iter().map(video).collect();
-        let catalog = Catalog::new();
         for user in &people {
             catalog.add_person(user);
         }
@@ -86,6 +87,10 @@ impl World {
             handover: None,
             history: Vec::new(),
         }
+    }
+
+    pub(super) fn now(&self) -> Timestamp {
+        self.catalog.clock().now()
     }
 
     pub(super) fn edit_video(&mut self, at: usize, edit: impl FnOnce(&mut VideoRecord)) {
@@ -120,7 +125,7 @@ impl World {
     pub(super) fn edit_person(&mut self, at: usize, edit: impl FnOnce(&mut UserRecord)) {
         let before = self.people[at].clone();
         edit(&mut self.people[at]);
-        self.people[at].follow_change(&before);
+        self.people[at].follow_change(&before, self.catalog.clock().now());
         self.note_breaks();
     }
 
@@ -160,8 +165,8 @@ impl World {
 
     pub(super) fn watches(&self, caller: Caller, video: &VideoRecord) -> bool {
         let collections = self.collections_of(video);
-        matches!(caller, Caller::Guest(link) if audience::admits_guests(video, (&collections).into(), link))
-            || may(&self.identity(caller), Action::Watch, video, &collections)
+        matches!(caller, Caller::Guest(link) if audience::admits_guests(video, (&collections).into(), link, self.now()))
+            || may(&self.identity(caller), Action::Watch, video, &collections, self.now())
     }
 
     pub(super) fn trace(&self) -> String {
@@ -176,27 +181,26 @@ impl World {
     }
 }
 
-pub(super) fn person(role: Role) -> UserRecord {
-    UserRecord::new("x".to_owned(), "x".to_owned(), role, Vec::new())
+pub(super) fn person(role: Role, now: Timestamp) -> UserRecord {
+    UserRecord::new("x".to_owned(), "x".to_owned(), role, Vec::new(), now)
 }
 
 /// Publishes the file or the cuts that the video waits for, if there are any.
-pub(super) fn encode(video: &mut VideoRecord) {
+pub(super) fn encode(video: &mut VideoRecord, now: Timestamp) {
     let generation = video.next_generation();
     let cuts = video.cuts.as_ref().filter(|_| video.replacement.is_none()).map(|cuts| cuts.keep.clone());
     let published = json!({
         "generation": generation, "duration_ms": 9_000, "width": 2, "height": 2, "renditions": [], "poster": false,
         "storyboard": false, "download_bytes": cuts.as_ref().map(|_| 1),
     });
-    if video.apply(Event::Planned(generation)).is_ok() {
+    if video.apply(Event::Planned(generation), now).is_ok() {
         video
-            .apply(Event::Encoded(serde_json::from_value(published).unwrap(), cuts.unwrap_or_default(), Vec::new()))
+            .apply(
+                Event::Encoded(serde_json::from_value(published).unwrap(), cuts.unwrap_or_default(), Vec::new()),
+                now,
+            )
             .unwrap();
     }
-}
-
-pub(super) fn has_ended(time: Option<Timestamp>) -> bool {
-    time.is_some_and(|time| time <= clock::now())
 }
 
 pub(super) fn signed_in(user: UserRecord) -> Person {

@@ -78,7 +78,8 @@ pub(crate) async fn import_users(
     }
     let accounts = accounts.between_years().await?;
     let (users, groups) = (users::all(&accounts).await?, accounts.existing_groups().await?);
-    let planning = spawn_blocking(move || match people_file::read(&file) {
+    let now = accounts.now();
+    let planning = spawn_blocking(move || match people_file::read(&file, now) {
         Ok(file) => (file.separator, import_plan::plan(file, &users, &groups), users),
         Err(problem) => (b',', PeopleImport { problems: vec![problem], ..PeopleImport::default() }, users),
     });
@@ -156,7 +157,10 @@ async fn mail_links(accounts: &Accounts, people: &[UserRecord]) -> Result<(), Ap
     let waiting = people.iter().filter(|user| awaits_password(user) && user.email.is_some());
     let letters: Vec<Letter> = waiting.map(|user| Letter::PasswordLink { person: user.id }).collect();
     if !letters.is_empty() {
-        accounts.journal().commit(Change::new().with_message(&Letter::Bundle { letters }.record())?).await?;
+        accounts
+            .journal()
+            .commit(Change::new().with_message(&Letter::Bundle { letters }.record(accounts.now()))?)
+            .await?;
     }
     Ok(())
 }
@@ -165,8 +169,8 @@ async fn mail_links(accounts: &Accounts, people: &[UserRecord]) -> Result<(), Ap
 async fn create(accounts: &Accounts, who: &Identity, people: &[ImportedPerson]) -> Result<Vec<UserRecord>, ApiError> {
     let record = |ImportedPerson { name, display_name, role, groups, email, .. }: ImportedPerson| UserRecord {
         email,
-        password_link: Some(PasswordLinkRecord::new(who.user_id())),
-        ..UserRecord::new(name, display_name, role, groups)
+        password_link: Some(PasswordLinkRecord::new(who.user_id(), accounts.now())),
+        ..UserRecord::new(name, display_name, role, groups, accounts.now())
     };
     let new: Vec<UserRecord> = people.iter().filter(|person| person.is_new).cloned().map(record).collect();
     if !new.is_empty() {
@@ -203,7 +207,7 @@ async fn update(
         user.groups = checked_groups(&[&user.groups[..], &person.groups].concat())?;
         user.email = user.email.take().or_else(|| person.email.clone());
         if *needs_link && awaits_password(user) {
-            user.password_link = Some(PasswordLinkRecord::new(who.user_id()));
+            user.password_link = Some(PasswordLinkRecord::new(who.user_id(), accounts.now()));
         }
         Ok(())
     });

@@ -72,7 +72,8 @@ pub(crate) async fn create_password_link(
         if user.disabled {
             return Err(ApiError::new(ProblemType::Conflict, "This person is disabled. Enable the account first."));
         }
-        user.password_link = Some(PasswordLinkRecord { appointment, ..PasswordLinkRecord::new(identity.user_id()) });
+        user.password_link =
+            Some(PasswordLinkRecord { appointment, ..PasswordLinkRecord::new(identity.user_id(), accounts.now()) });
         Ok(())
     });
     let user = changed.await?.pop().ok_or_else(|| users::not_found(id))?;

@@ -24,6 +24,7 @@ use std::{
 
 use sqlx::SqlitePool;
 use tokio::sync::Mutex;
+use triton_http::Clock;
 
 pub use self::{
     index_changes::MissingCaption,
@@ -44,6 +45,7 @@ pub struct CaptionIndex(Arc<Inner>);
 struct Inner {
     path: PathBuf,
     store_path: PathBuf,
+    clock: Clock,
     /// `None` until the first use, and after the file was found damaged.
     connections: Mutex<Option<Arc<Connections>>>,
 }
@@ -63,7 +65,8 @@ impl CaptionIndex {
     /// An index in the file `path` for the captions of `store`. The first use opens it.
     pub fn new(path: &Path, store: &Store) -> Self {
         let store_path = store.readers.connect_options().get_filename().to_owned();
-        Self(Arc::new(Inner { path: path.to_owned(), store_path, connections: Mutex::new(None) }))
+        let clock = store.clock().clone();
+        Self(Arc::new(Inner { path: path.to_owned(), store_path, clock, connections: Mutex::new(None) }))
     }
 
     /// Closes all connections, also those to the store. Call this before [`Store::close`], because only the last

@@ -6,6 +6,7 @@
 
 use std::{collections::HashMap, sync::Arc};
 
+use jiff::Timestamp;
 use sqlx::{QueryBuilder, Row, Sqlite, sqlite::SqliteRow};
 use triton_api::{
     Language, VideoId,
@@ -76,7 +77,7 @@ impl CaptionIndex {
     pub async fn search(&self, request: &SearchRequest) -> Result<Vec<FoundVideo>, StoreError> {
         let Some((words, typed)) = expressions(&request.words) else { return Ok(Vec::new()) };
         let index = self.connections().await?;
-        let mut query = search(request, &words, &typed);
+        let mut query = search(request, &words, &typed, self.0.clock.now());
         let rows = query.build().fetch_all(&index.readers).await.during("searching");
         let rows = self.checked(&index, rows).await?;
         let found = |row: &SqliteRow| {
@@ -225,7 +226,7 @@ fn matches(words: &str, typed: &str) -> QueryBuilder<Sqlite> {
 }
 
 /// The query for a page of videos with their sentences. If `is_common` is true, sentences are missing.
-fn search(request: &SearchRequest, words: &str, typed: &str) -> QueryBuilder<Sqlite> {
+fn search(request: &SearchRequest, words: &str, typed: &str, now: Timestamp) -> QueryBuilder<Sqlite> {
     let mut query = matches(words, typed);
     query.push(
         ", ranked AS (
@@ -237,7 +238,7 @@ fn search(request: &SearchRequest, words: &str, typed: &str) -> QueryBuilder<Sql
               WHERE v.state <> ",
     );
     query.push_bind(DELETED);
-    request.viewer.restrict(&mut query, Candidates::Many);
+    request.viewer.restrict(&mut query, Candidates::Many, now);
     query.push(" GROUP BY v.row_id), page AS (SELECT * FROM ranked");
     if let Some(FoundPlace { rank, matches, created_ms, id }) = &request.after {
         query.push(" WHERE (rank, matches, created_ms, id) < (").push_bind(*rank).push(", ").push_bind(*matches);

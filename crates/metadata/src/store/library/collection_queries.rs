@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Deserializer};
 use sqlx::{QueryBuilder, Row as _, Sqlite};
 use triton_api::{
-    CollectionId, Language, LinkId, UserId, VideoId, clock,
+    CollectionId, Language, LinkId, UserId, VideoId,
     rest::{collection::CollectionOrder, video::Visibility},
 };
 use triton_records::{
@@ -115,7 +115,7 @@ impl Store {
             );
             query.push_bind(listing.viewer.principals()).push(")) AND role IN (SELECT value FROM json_each(");
             query.push_bind(json_list(roles.into_iter().flatten())).push(")) AND until_ms > ");
-            query.push_bind(clock::now().as_millisecond());
+            query.push_bind(self.now().as_millisecond());
             query.push(" AND (role = 'editor' OR collection NOT IN (SELECT id FROM collections WHERE is_archived)))");
         }
         if let Some(archived) = listing.archived {
@@ -131,7 +131,7 @@ impl Store {
                    WHERE r.key = 'collection/' || collections.id AND link.value ->> 'is_listed'
                      AND link.value ->> 'ended_at' IS NULL AND unixepoch(link.value ->> 'expires_at') >= ",
             );
-            query.push_bind(clock::now().as_second()).push(")");
+            query.push_bind(self.now().as_second()).push(")");
         }
         let all: Vec<(String, String)> = self.json_rows(query, "listing collections").await?;
         let search = folded_tag(&listing.search);
@@ -166,7 +166,7 @@ impl Store {
             query.push(" AND +v.hand_in_link = ").push_bind(link.to_string());
         }
         if !listing.is_in_charge {
-            query.push(" AND ifnull(v.from_ms, 0) <= ").push_bind(clock::now().as_millisecond());
+            query.push(" AND ifnull(v.from_ms, 0) <= ").push_bind(self.now().as_millisecond());
         }
         query.push(" AND ((v.is_member AND ");
         let mut ways = Vec::from_iter(listing.link.map(|link| Principal::Guests(link).name()));
@@ -175,9 +175,9 @@ impl Store {
             (collection.visibility == Visibility::Unlisted && ways.is_empty())
                 .then(|| holders_of_address(collection.id)),
         );
-        listing.viewer.push_is_available(&mut query, &ways);
+        listing.viewer.push_is_available(&mut query, &ways, self.now());
         query.push(") OR EXISTS (SELECT 1 FROM videos v WHERE v.row_id = entry");
-        listing.viewer.restrict(&mut query, Candidates::Few);
+        listing.viewer.restrict(&mut query, Candidates::Few, self.now());
         query.push("))");
         if !match_text(&mut query, listing.search.as_deref(), listing.tag.as_deref()) {
             return Ok(Vec::new());

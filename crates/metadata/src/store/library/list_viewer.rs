@@ -1,7 +1,8 @@
 //! The SQL conditions for the videos that somebody finds in lists.
 
+use jiff::Timestamp;
 use sqlx::{QueryBuilder, Sqlite};
-use triton_api::{CollectionId, UserId, VideoId, clock};
+use triton_api::{CollectionId, UserId, VideoId};
 use triton_records::{
     Enrolment,
     audience::{Memberships, Principal},
@@ -83,14 +84,14 @@ impl ListViewer {
     /// what [`triton_records::audience`] admits, and less: unlisted videos, and those that are reached
     /// only through an unlisted collection, appear only for the people in charge of them. The editors of a borrower find
     /// its lent videos only there.
-    pub(in crate::store) fn restrict(&self, query: &mut QueryBuilder<Sqlite>, candidates: Candidates) {
-        let mut condition = Condition::new(self, query, candidates);
+    pub(in crate::store) fn restrict(&self, query: &mut QueryBuilder<Sqlite>, candidates: Candidates, now: Timestamp) {
+        let mut condition = Condition::new(self, query, candidates, now);
         // The plus signs keep SQLite from collecting and sorting the videos of each visibility. It is faster to read
         // them in the order of the list.
         match self {
             Self::Public => {
                 condition.query.push(" AND (+v.visibility = 'public' OR (+v.visibility <> 'unlisted' AND (");
-                self.push_is_available(condition.is_in_found_collection().push("))) AND "), &[]);
+                self.push_is_available(condition.is_in_found_collection().push("))) AND "), &[], now);
             }
             Self::Person { id, own, is_admin, can_edit, learning, .. } => {
                 condition.query.push(if learning.is_outsider {
@@ -101,7 +102,7 @@ impl ListViewer {
                 condition.is_in_found_collection().push(" OR ");
                 condition.is_shared().push(")))");
                 if !is_admin {
-                    self.push_is_available(condition.query.push(" AND ("), &[]).push(" OR ");
+                    self.push_is_available(condition.query.push(" AND ("), &[], now).push(" OR ");
                     condition.is_in_charge(*id, *can_edit).push(")");
                 }
                 condition.query.push(")");
@@ -133,10 +134,10 @@ impl ListViewer {
     }
 
     /// Like [`Self::restrict`], but a person gets only the videos that they own, or whose home they edit.
-    pub(in crate::store) fn restrict_to_managed(&self, query: &mut QueryBuilder<Sqlite>) {
-        let Self::Person { id, can_edit, .. } = self else { return self.restrict(query, Candidates::Few) };
+    pub(in crate::store) fn restrict_to_managed(&self, query: &mut QueryBuilder<Sqlite>, now: Timestamp) {
+        let Self::Person { id, can_edit, .. } = self else { return self.restrict(query, Candidates::Few, now) };
         query.push(" AND (");
-        Condition::new(self, query, Candidates::Few).is_in_charge(*id, *can_edit).push(")");
+        Condition::new(self, query, Candidates::Few, now).is_in_charge(*id, *can_edit).push(")");
     }
 
     /// Adds a query for the rows of all videos that [`Self::restrict`] may let pass. It reads only indexes, and may name a video twice.
@@ -166,6 +167,7 @@ impl ListViewer {
         &self,
         query: &'q mut QueryBuilder<Sqlite>,
         ways: &[String],
+        now: Timestamp,
     ) -> &'q mut QueryBuilder<Sqlite> {
         let everybody = Principal::Everyone.name();
         let mut names: Vec<(&str, i64)> = ways.iter().chain([&everybody]).map(|name| (name.as_str(), 0)).collect();
@@ -173,7 +175,7 @@ impl ListViewer {
         if let Self::Person { memberships, .. } = self {
             names.extend(memberships.iter(is_outsider));
         }
-        let now_ms = clock::now().as_millisecond();
+        let now_ms = now.as_millisecond();
         query.push("(v.listed_from_ms <= ").push_bind(now_ms).push(" AND v.listed_until_ms > ").push_bind(now_ms);
         query.push(
             " AND +v.row_id NOT IN (SELECT f.video FROM former_audiences f WHERE NOT EXISTS (SELECT 1 FROM json_each(",
@@ -217,8 +219,13 @@ struct Condition<'a> {
 }
 
 impl<'a> Condition<'a> {
-    fn new(viewer: &'a ListViewer, query: &'a mut QueryBuilder<Sqlite>, candidates: Candidates) -> Self {
-        Self { query, candidates, viewer, principals: viewer.principals(), now_ms: clock::now().as_millisecond() }
+    fn new(
+        viewer: &'a ListViewer,
+        query: &'a mut QueryBuilder<Sqlite>,
+        candidates: Candidates,
+        now: Timestamp,
+    ) -> Self {
+        Self { query, candidates, viewer, principals: viewer.principals(), now_ms: now.as_millisecond() }
     }
 
     fn is_in_charge(&mut self, id: UserId, can_edit: bool) -> &mut QueryBuilder<Sqlite> {

@@ -25,7 +25,7 @@ impl Store {
         let select = |columns: &str| {
             let mut query = QueryBuilder::new(format!("SELECT {columns} WHERE +v.state <> "));
             query.push_bind(DELETED);
-            viewer.restrict(&mut query, Candidates::Many);
+            viewer.restrict(&mut query, Candidates::Many, self.now());
             query
         };
         let mut figures = select(
@@ -43,7 +43,7 @@ impl Store {
 
     /// The years of the videos in a list, the latest first.
     pub async fn years(&self, listing: &VideoListing, zone: &TimeZone) -> Result<Vec<YearCount>, StoreError> {
-        let Some(query) = listing.select("json_group_array(v.recorded_ms) FROM videos v") else {
+        let Some(query) = listing.select("json_group_array(v.recorded_ms) FROM videos v", self.now()) else {
             return Ok(Vec::new());
         };
         let times_ms: Vec<i64> = self.json_rows(query, "counting the videos of each year").await?;
@@ -64,7 +64,7 @@ impl Store {
         let mut query = QueryBuilder::new("SELECT v.id FROM videos v WHERE v.original_bytes = ");
         query.push_bind(i64::try_from(bytes).unwrap_or(i64::MAX));
         query.push(" AND +v.state NOT IN ('uploading', ").push_bind(DELETED).push(")");
-        viewer.restrict(&mut query, Candidates::Few);
+        viewer.restrict(&mut query, Candidates::Few, self.now());
         query.push(" ORDER BY +v.created_ms DESC LIMIT ").push_bind(limit);
         Ok(ids(&query.build().fetch_all(&self.readers).await.during("looking for videos of the same size")?))
     }

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use jiff::Timestamp;
 use triton_api::{
-    BlobHash, BlobKey, VideoId, clock,
+    BlobHash, BlobKey, VideoId,
     rest::{storage::InventoryEntry, video::VideoState},
 };
 use triton_media_plan::{FrameRate, LiveFormat, ladder};
@@ -41,8 +42,8 @@ fn ending() -> [BroadcastEvent; 4] {
 }
 
 fn video_after(events: impl IntoIterator<Item = BroadcastEvent>) -> VideoRecord {
-    let mut video = VideoRecord::uploading(VideoId::generate(), None, "");
-    events.into_iter().for_each(|event| video.apply(Event::Broadcast(event)).unwrap());
+    let mut video = VideoRecord::uploading(VideoId::generate(), None, "", jiff::Timestamp::now());
+    events.into_iter().for_each(|event| video.apply(Event::Broadcast(event), jiff::Timestamp::now()).unwrap());
     video
 }
 
@@ -72,7 +73,7 @@ fn each_slice_and_segment_belongs_to_one_run_and_ends_in_the_trash() {
     let segments = [0, 8, 9].map(|number| name(broadcast.segment(id, "144p", number).unwrap()));
     assert_eq!(segments, ["run-1-00000.m4s", "run-1-00008.m4s", "run-3-00009.m4s"]);
 
-    let trash = TrashRecord { broadcast: Some(broadcast.clone()), ..TrashRecord::of_original(id, 0, clock::now()) };
+    let trash = TrashRecord { broadcast: Some(broadcast.clone()), ..TrashRecord::of_original(id, 0, Timestamp::now()) };
     let slices: BTreeSet<_> = trash.keys().collect();
     assert!((0..20).all(|number| slices.contains(&broadcast.slice(id, number))));
     assert!(slices.iter().all(|key| BlobSet::of(key) == Some((id, BlobSet::Slices))));
@@ -98,7 +99,7 @@ fn broadcast_refuses_late_runs_and_everything_that_needs_a_file() {
         Event::Restored(&BTreeSet::from([BlobSet::Slices])),
     ];
     for event in late {
-        assert!(video.apply(event.clone()).is_err(), "{event:?}");
+        assert!(video.apply(event.clone(), jiff::Timestamp::now()).is_err(), "{event:?}");
     }
     assert!(video.is_on_air() && video.shown_download().is_none());
     assert!(video.blobs().iter().all(|set| !video.backs_up(set, true) || video.files_of(set, &[]).is_empty()));
@@ -111,9 +112,12 @@ fn fillers_extend_a_stopped_run_until_the_sender_returns_or_the_broadcast_ends()
     let returned = BroadcastEvent::Continued { run: 4, start: mark(20, 19), process: String::new() };
     for next in [returned, BroadcastEvent::Ended(EndReason::Ended)] {
         let mut video = video_after(three_runs().into_iter().chain([stopped.clone()]));
-        assert_eq!([21, 20, 20].map(|segment| video.apply(filled(segment)).is_ok()), [false, true, false]);
-        video.apply(Event::Broadcast(next)).unwrap();
-        assert!(video.apply(filled(21)).is_err());
+        assert_eq!(
+            [21, 20, 20].map(|segment| video.apply(filled(segment), jiff::Timestamp::now()).is_ok()),
+            [false, true, false]
+        );
+        video.apply(Event::Broadcast(next), jiff::Timestamp::now()).unwrap();
+        assert!(video.apply(filled(21), jiff::Timestamp::now()).is_err());
         assert_eq!(video.arriving().unwrap().reached(), mark(20, 20));
     }
 }
@@ -132,17 +136,22 @@ fn recovery_ends_a_broadcast_with_the_slices_or_the_parts_that_exist() {
     };
     let slices =
         |video: &VideoRecord| (0..15).map(|number| video.arriving().unwrap().slice(id, number)).collect::<Vec<_>>();
-    let mut outdated = VideoRecord::uploading(id, None, "");
-    three_runs().into_iter().take(2).for_each(|event| outdated.apply(Event::Broadcast(event)).unwrap());
-    for copy in [VideoRecord::uploading(id, None, ""), outdated] {
+    let mut outdated = VideoRecord::uploading(id, None, "", jiff::Timestamp::now());
+    three_runs()
+        .into_iter()
+        .take(2)
+        .for_each(|event| outdated.apply(Event::Broadcast(event), jiff::Timestamp::now()).unwrap());
+    for copy in [VideoRecord::uploading(id, None, "", jiff::Timestamp::now()), outdated] {
         let late: BlobKey = format!("v/{id}/0/live-1-000010").parse().unwrap();
         let mut video = copy.clone();
-        video.apply(Event::Recovered(&found([slices(&complete), vec![late]].concat()))).unwrap();
+        video
+            .apply(Event::Recovered(&found([slices(&complete), vec![late]].concat())), jiff::Timestamp::now())
+            .unwrap();
         assert_eq!((slices(&video), video.arriving().unwrap().reached().slices), (slices(&complete), 15));
         assert!(!video.is_on_air());
 
         let mut video = copy;
-        video.apply(Event::Recovered(&found(vec![VideoRecord::original_part(id, 0)]))).unwrap();
+        video.apply(Event::Recovered(&found(vec![VideoRecord::original_part(id, 0)])), jiff::Timestamp::now()).unwrap();
         assert_eq!((video.state, video.original.len_bytes, video.arriving()), (VideoState::Queued, 7, None));
         assert_eq!(video.published, None);
     }

@@ -7,7 +7,7 @@ use crate::{BlobSet, BroadcastRecord, Download};
 
 impl World {
     pub(super) fn check(&self) {
-        if !self.video.is_withheld() {
+        if !self.video.is_withheld(self.now) {
             self.check_reach();
         }
         self.check_blobs();

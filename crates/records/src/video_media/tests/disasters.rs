@@ -6,7 +6,7 @@ use std::{
 };
 
 use rand::{Rng as _, seq::IndexedRandom as _};
-use triton_api::{BlobHash, Generation, VideoId, clock, rest::storage::InventoryEntry};
+use triton_api::{BlobHash, Generation, VideoId, rest::storage::InventoryEntry};
 
 use super::{
     kind,
@@ -65,7 +65,7 @@ impl World {
         self.restart(Event::Restored(&backup.paths.into_keys().collect()));
         if let Some((name, content)) = self.video.missing_note() {
             self.store(BlobSet::Note(name.clone()), String::from_utf8(content).unwrap());
-            self.video.apply(Event::Noted(name)).unwrap();
+            self.video.apply(Event::Noted(name), self.now).unwrap();
         }
     }
 
@@ -77,7 +77,7 @@ impl World {
         self.log.push(format!("a recovery; copy: {}, damaged notes: {has_damaged_notes}", self.copy.is_some()));
         (self.video, self.plans, self.trash) = match self.copy.clone() {
             Some(copy) => (copy.video, copy.plans, copy.trash),
-            None => (VideoRecord::uploading(lost.id, None, "found"), BTreeMap::new(), BTreeSet::new()),
+            None => (VideoRecord::uploading(lost.id, None, "found", self.now), BTreeMap::new(), BTreeSet::new()),
         };
         let has_known_file = self
             .video
@@ -86,7 +86,7 @@ impl World {
         let has_damaged_notes = has_damaged_notes && has_known_file;
         let found = self.inventory(has_damaged_notes);
         // A copy of the catalog has the jobs that read slides.
-        self.jobs = Vec::from_iter(self.video.slides_job());
+        self.jobs = Vec::from_iter(self.video.slides_job(self.now));
         self.restart(Event::Recovered(&found));
         let owned = self.video.blobs();
         let is_exact = !self.video.needs_review && !self.storage.has_refused_note;
@@ -122,13 +122,13 @@ impl World {
     }
 
     fn restart(&mut self, event: Event<'_>) {
-        clock::advance(Duration::from_mins(10));
+        self.now += Duration::from_mins(10);
         let before = self.video.clone();
         self.kinds.insert(kind(&event));
-        self.video.apply(event).unwrap();
+        self.video.apply(event, self.now).unwrap();
         let owned = self.video.blobs();
         self.plans.retain(|generation, _| owned.contains(&BlobSet::Generation(*generation)));
-        self.jobs.extend(self.video.new_jobs(&before));
+        self.jobs.extend(self.video.new_jobs(&before, self.now));
         self.outcomes.clear();
         self.pages.iter_mut().for_each(|page| page.may_be_forgotten = true);
         assert_eq!(self.video.slides_hidden, before.slides_hidden);

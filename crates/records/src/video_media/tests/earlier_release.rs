@@ -18,8 +18,8 @@ fn file(upload: Option<VideoId>) -> Value {
 /// The video after the first round of the janitor.
 fn upgraded(fields: Value) -> VideoRecord {
     let mut video = patched(&published_video(), fields);
-    video.apply(Event::FormerFilesExpired(Timestamp::MIN)).unwrap();
-    assert!(!video.is_withheld() && video.missing_note().is_some());
+    video.apply(Event::FormerFilesExpired(Timestamp::MIN), jiff::Timestamp::now()).unwrap();
+    assert!(!video.is_withheld(jiff::Timestamp::now()) && video.missing_note().is_some());
     video
 }
 
@@ -39,7 +39,7 @@ fn complete_captions_outlive_their_lost_cut_text() {
     let complete = json!([{"record": caption("en", "en-1.vtt"), "cut_blake3": BlobHash::of(b"")}]);
     let cuts = json!({"keep": ranges(1), "applied": ranges(1), "is_pending": false, "captions": complete});
     let mut video = upgraded(json!({"cuts": cuts}));
-    video.apply(Event::CutsUndone(Vec::new())).unwrap();
+    video.apply(Event::CutsUndone(Vec::new()), jiff::Timestamp::now()).unwrap();
     assert!(video.blobs().contains(&BlobSet::Caption("en-1.vtt".to_owned())));
 }
 
@@ -57,7 +57,7 @@ fn positions_from_before_a_replacement_keep_the_time_that_viewers_saw() {
             (shown(&video, 5000, "2026-05-01T00:00:00Z"), shown(&video, 3000, "2026-07-01T00:00:00Z")),
             (1000, 3000)
         );
-        video.apply(Event::BroughtBack(video.former_files[0].original.id(video.id))).unwrap();
+        video.apply(Event::BroughtBack(video.former_files[0].original.id(video.id)), jiff::Timestamp::now()).unwrap();
     }
 }
 
@@ -89,13 +89,13 @@ fn recovery_repeats_all_edits_and_withholds_the_video() {
     for name in texts {
         add(format!("v/{id}/0/captions/{name}"), Value::Null);
     }
-    video.apply(Event::Recovered(&found)).unwrap();
-    assert!(video.is_withheld());
-    video.apply(Event::FormerFilesExpired(Timestamp::MAX)).unwrap();
+    video.apply(Event::Recovered(&found), jiff::Timestamp::now()).unwrap();
+    assert!(video.is_withheld(jiff::Timestamp::now()));
+    video.apply(Event::FormerFilesExpired(Timestamp::MAX), jiff::Timestamp::now()).unwrap();
     assert_eq!((video.file_id(), video.former_files.len(), video.description.as_str()), (third, 2, "0:00 Hello"));
     assert_eq!((video.captions[0].file.as_str(), &video.captions[0].label), ("en-3.vtt", &labelled.label));
     assert!(texts.iter().all(|name| video.blobs().contains(&BlobSet::Caption((*name).to_owned()))));
-    video.apply(Event::BroughtBack(id)).unwrap();
+    video.apply(Event::BroughtBack(id), jiff::Timestamp::now()).unwrap();
     assert_eq!(video.timeline().0, ranges(1));
 }
 
@@ -114,6 +114,8 @@ fn poster_of_an_unknown_kind_stays_with_a_new_file() {
     let mut video = upgraded(
         json!({"chosen_poster": "abc", "replacement": file(Some(VideoId::generate())), "state": "processing"}),
     );
-    video.apply(Event::Encoded(published(video.generation, 0b1111), Vec::new(), Vec::new())).unwrap();
+    video
+        .apply(Event::Encoded(published(video.generation, 0b1111), Vec::new(), Vec::new()), jiff::Timestamp::now())
+        .unwrap();
     assert_eq!((video.former_files.len(), video.shown_poster()), (1, Some("abc")));
 }

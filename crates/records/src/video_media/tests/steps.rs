@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use rand::{Rng as _, seq::IndexedRandom as _};
 use serde_json::json;
 use triton_api::{
-    Generation, VideoId, clock,
+    Generation, VideoId,
     rest::{
         file_notice::{FileNotice, kind},
         video::{FailureCause, VideoState},
@@ -58,7 +58,7 @@ impl World {
                 }
             }
             82..86 => self.empty_trash(),
-            86..87 => self.report(Outcome::Plain(Event::EarlyExpired(clock::now()))),
+            86..87 => self.report(Outcome::Plain(Event::EarlyExpired(self.now))),
             87..89 => self.collect_orphans(),
             89..92 => self.copy = Some(self.save()),
             92..95 => self.recover(),
@@ -190,7 +190,7 @@ impl World {
                 if is_early {
                     self.store(BlobSet::Early(generation), word(file, WHOLE));
                 }
-                let growing_since = Some(clock::now());
+                let growing_since = Some(self.now);
                 let beginning = Published { growing_since, is_early, ..published(generation, WHOLE) };
                 self.report(Outcome::Plain(Event::Grown(beginning.clone())));
                 self.outcomes.push(Outcome::Plain(Event::Extended(generation, beginning.renditions)));

@@ -1,7 +1,11 @@
 //! One video with its storage, and with the truth about what its owner has asked for.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
+use jiff::Timestamp;
 use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
 use triton_api::{Generation, VideoId, rest::editing::TimeRange};
 
@@ -68,6 +72,7 @@ pub(super) struct Storage {
 pub(super) struct World {
     pub(super) rng: StdRng,
     pub(super) has_faults: bool,
+    pub(super) now: Timestamp,
     pub(super) video: VideoRecord,
     pub(super) truth: Truth,
     pub(super) storage: Storage,
@@ -93,10 +98,12 @@ pub(super) struct World {
 impl World {
     pub(super) fn new(seed: u64) -> Self {
         let id = VideoId::generate();
+        let now = Timestamp::now();
         let mut world = Self {
             rng: StdRng::seed_from_u64(seed),
             has_faults: false,
-            video: VideoRecord::uploading(id, None, "a.mp4"),
+            now,
+            video: VideoRecord::uploading(id, None, "a.mp4", now),
             truth: Truth { playing: id, replacement: None, files: BTreeMap::new(), is_guessed: false },
             storage: Storage::default(),
             trash: BTreeSet::new(),
@@ -139,6 +146,7 @@ impl World {
 
     /// Stores the blobs and the note, and then commits the record with its trash, as the service does.
     pub(super) fn commit(&mut self, event: Event<'_>, mut blobs: Vec<(BlobSet, String)>) -> bool {
+        self.now += Duration::from_millis(1);
         let (mut after, mut kinds, mut fails) = (self.video.clone(), vec![kind(&event)], self.fault());
         let line = if let Event::Encoded(one, ..) = &event {
             format!("Encoded({})", one.generation)
@@ -146,7 +154,7 @@ impl World {
             format!("{event:?}")
         };
         let hides_slides = if let Event::SlidesHidden(hides) = &event { *hides } else { after.slides_hidden };
-        if after.apply(event).is_err() {
+        if after.apply(event, self.now).is_err() {
             return false;
         }
         self.log.push(line);
@@ -160,7 +168,7 @@ impl World {
                 blobs.push((BlobSet::Note(name.clone()), String::from_utf8(content).unwrap()));
                 let noted = Event::Noted(name);
                 kinds.push(kind(&noted));
-                after.apply(noted).unwrap();
+                after.apply(noted, self.now).unwrap();
             }
         }
         for (set, content) in blobs {
@@ -173,7 +181,7 @@ impl World {
         }
         let dropped = self.video.dropped_blobs(Some(&after)).into_iter();
         self.trash.extend(dropped.filter(|set| set.generation().is_none_or(|one| self.plans.contains_key(&one))));
-        self.jobs.extend(after.new_jobs(&self.video));
+        self.jobs.extend(after.new_jobs(&self.video, self.now));
         self.kinds.extend(kinds);
         self.video = after;
         true

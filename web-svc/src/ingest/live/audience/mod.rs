@@ -14,7 +14,7 @@ use std::{
 use bytes::Bytes;
 use futures_util::future::join_all;
 use tokio::time::{Instant, timeout};
-use triton_api::{VideoId, clock};
+use triton_api::VideoId;
 use triton_media::{
     LiveEdge,
     live::{LiveFormat, Place},
@@ -88,7 +88,7 @@ impl Audience {
         state.manifest.take_if(|known| known.shown != shown || known.built_at.elapsed() > MANIFEST_AGE_MAX);
         let manifest = state.manifest.get_or_insert_with(|| {
             let write =
-                |format: &LiveFormat| format.dash_manifest(BroadcastRecord::GENERATION, edge, is_in_gap, clock::now());
+                |format: &LiveFormat| format.dash_manifest(BroadcastRecord::GENERATION, edge, is_in_gap, app.now());
             let text = Bytes::from(broadcast.format.as_ref().map(write).unwrap_or_default());
             Manifest { shown, built_at: Instant::now(), hash: blake3::hash(&text), text }
         });

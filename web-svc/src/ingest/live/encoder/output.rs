@@ -11,7 +11,7 @@ use tokio::{
     sync::Mutex,
     time::{Instant, sleep, timeout},
 };
-use triton_api::{ProblemType, VideoId, clock};
+use triton_api::{ProblemType, VideoId};
 use triton_captions::RollingCaptions;
 use triton_http::ApiError;
 use triton_media::live::{LiveFormat, LiveSegment, Place};
@@ -222,7 +222,7 @@ impl Output {
     }
 
     fn is_due(&self, state: &State, format: &LiveFormat) -> bool {
-        let age = Duration::try_from(clock::now().duration_since(self.broadcast.started_at)).unwrap_or_default();
+        let age = Duration::try_from(self.app.now().duration_since(self.broadcast.started_at)).unwrap_or_default();
         let is_behind = age > length(format, state.place.number) + LAG_MAX;
         match state.fillers {
             Some(FILLERS_MAX..) => false,

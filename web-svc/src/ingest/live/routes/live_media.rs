@@ -31,7 +31,7 @@ pub(crate) async fn dash(
     let etag = immutable_content::etag(hash)?;
     let meta = ContentMeta {
         media_type: "application/dash+xml",
-        cache_control: playable.cache_control(Freshness::Revalidate),
+        cache_control: playable.cache_control(Freshness::Revalidate, app.now()),
     };
     Content { etag: &etag, len_bytes: manifest.len() as u64, meta }.answer_from(&manifest, headers)
 }
@@ -58,7 +58,7 @@ pub(crate) async fn file(
     }
     let number = BroadcastRecord::segment_number(file).ok_or_else(missing)?;
     let key = broadcast.segment(playable.id(), rendition, number).ok_or_else(missing)?;
-    let answer = serve_cached(app, playable, &key, segment_meta(playable, rendition), headers).await?;
+    let answer = serve_cached(app, playable, &key, segment_meta(playable, rendition, app.now()), headers).await?;
     count_viewer(app, playable, rendition, number).await;
     Ok(answer)
 }
@@ -84,13 +84,20 @@ async fn captions(
     let is_listed = number <= app.live.audience(playable.id()).await.segments(app, broadcast).await;
     let playable = &playable.renewed(app).await?;
     if broadcast.has_captions() {
-        let meta = ContentMeta { media_type: WEBVTT_TYPE, cache_control: playable.cache_control(Freshness::Immutable) };
+        let meta = ContentMeta {
+            media_type: WEBVTT_TYPE,
+            cache_control: playable.cache_control(Freshness::Immutable, app.now()),
+        };
         match serve_cached(app, playable, &broadcast.captions(playable.id(), number), meta, headers).await {
             Err(error) if error.kind() == ProblemType::NotFound => {}
             answer => return answer,
         }
     }
-    if is_listed { text(playable, headers, WEBVTT_TYPE, RollingCaptions::EMPTY.to_owned()) } else { Err(missing()) }
+    if is_listed {
+        text(playable, headers, WEBVTT_TYPE, RollingCaptions::EMPTY.to_owned(), app.now())
+    } else {
+        Err(missing())
+    }
 }
 
 fn missing() -> ApiError {
@@ -116,7 +123,7 @@ async fn playlist(
     };
     let (edge, playlist) = app.live.audience(playable.id()).await.playlist(app, broadcast, kind, form).await;
     let etag = immutable_content::etag(format_args!("{form:?}-{}-{}", edge.segments, !edge.is_over))?;
-    let cache_control = playable.cache_control(Freshness::Revalidate);
+    let cache_control = playable.cache_control(Freshness::Revalidate, app.now());
     let meta = ContentMeta { media_type: "application/vnd.apple.mpegurl", cache_control };
     let mut answer = Content { etag: &etag, len_bytes: playlist.len() as u64, meta }.answer_from(&playlist, headers)?;
     answer.headers_mut().append(header::VARY, HeaderValue::from_static("accept-encoding"));

@@ -124,7 +124,7 @@ async fn cancel(app: &App, caller: &Identity, headers: &HeaderMap, id: VideoId) 
     let ended = tus::end(app, id, None).await;
     if matches!(ended, Err(TusError::Finished)) && record.kind != UploadKind::Partial {
         if let Some(video) = app.store.video(id).await? {
-            deletion::delete_permanently(app, &Permit::of_owner(caller, &video.value)?, |_| Ok(())).await?;
+            deletion::delete_permanently(app, &Permit::of_owner(caller, &video.value, app.now())?, |_| Ok(())).await?;
             // Log this as a deleted video: administrators look those up, but not cancelled uploads.
             app.accounts.audit(caller, "DELETE", &VIDEO.replace("{id}", &id.to_string()), None, None).await;
         }

@@ -52,7 +52,7 @@ pub(super) async fn show(
         return Err(not_found(id));
     }
     let mut video = view(&app, &caller, &record).await?;
-    if !may(&caller, Action::Watch, &record, app.store.home_of(&record).await?.as_ref()) {
+    if !may(&caller, Action::Watch, &record, app.store.home_of(&record).await?.as_ref(), app.now()) {
         video = Video { playback: None, download: None, captions: Vec::new(), descriptions: Vec::new(), ..video };
     }
     if record.state != VideoState::Uploading {

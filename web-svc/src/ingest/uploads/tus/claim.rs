@@ -7,8 +7,9 @@
 use std::{future::Future, pin::pin, time::Duration};
 
 use futures_util::{StreamExt, stream};
+use jiff::Timestamp;
 use tokio::time::{Instant, timeout_at};
-use triton_api::{ProblemType, Refusal, VideoId, clock};
+use triton_api::{ProblemType, Refusal, VideoId};
 use triton_metadata::{
     journal::{Change, Expect, Journal, JournalError, Revision},
     store::{Store, Stored},
@@ -34,7 +35,7 @@ const DELETES_IN_FLIGHT: usize = 4;
 /// # Errors
 /// [`TusError::NotFound`], [`TusError::Gone`], or [`TusError::Refused`] if the file was refused.
 pub async fn find(app: &App, id: VideoId) -> Result<Stored<UploadRecord>, TusError> {
-    check_state(find_any(app, id).await?)
+    check_state(find_any(app, id).await?, app.now())
 }
 
 /// Returns the record of an upload in any state, or [`TusError::NotFound`].
@@ -65,7 +66,7 @@ pub(super) async fn find_current(
     find(app, id).await
 }
 
-fn check_state(stored: Stored<UploadRecord>) -> Result<Stored<UploadRecord>, TusError> {
+fn check_state(stored: Stored<UploadRecord>, now: Timestamp) -> Result<Stored<UploadRecord>, TusError> {
     let record = &stored.value;
     match (record.state, &record.reason) {
         (UploadState::Ended, Some(reason)) => {
@@ -73,7 +74,7 @@ fn check_state(stored: Stored<UploadRecord>) -> Result<Stored<UploadRecord>, Tus
             Err(TusError::Refused(Refusal { kind, reason: reason.clone() }))
         }
         (UploadState::Ended, None) => Err(TusError::Gone),
-        (UploadState::Open, _) if record.has_expired(clock::now()) => Err(TusError::Gone),
+        (UploadState::Open, _) if record.has_expired(now) => Err(TusError::Gone),
         (UploadState::Open | UploadState::Finished, _) => Ok(stored),
     }
 }
@@ -256,7 +257,7 @@ impl Claim {
 
     fn touch(&mut self) {
         self.committed_at = Instant::now();
-        self.record.touched_at = clock::now();
+        self.record.touched_at = self.app.now();
         self.record.expires_at = self.record.touched_at + self.app.uploads.expiry;
     }
 }

@@ -4,7 +4,7 @@
 
 use futures_util::stream;
 use jiff::SignedDuration;
-use triton_api::{VideoId, clock, rest::video::VideoState};
+use triton_api::{VideoId, rest::video::VideoState};
 use triton_http::ClientAddress;
 use triton_media::SourceFault;
 use triton_metadata::{
@@ -101,7 +101,7 @@ async fn mark_finished(app: &App, id: VideoId) -> Result<(), TusError> {
         let deleted = delete_tails(app, id, &record.tails).await;
         record.tails.retain(|token| !deleted.contains(token));
         record.state = UploadState::Finished;
-        record.expires_at = clock::now() + FINISHED_RECORD_TTL;
+        record.expires_at = app.now() + FINISHED_RECORD_TTL;
         Ok(((), Some(Change::new().put(RecordKey::upload(id), Expect::At(revision), &record)?)))
     })
     .await

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use triton_accounts::{Identity, links::token_hash};
 use triton_api::{
-    ProblemType, UnknownFields, UserId, VideoId, clock,
+    ProblemType, UnknownFields, UserId, VideoId,
     rest::{account::NAME_CHARS_MAX, upload::CONCAT_UPLOADS_MAX, video::UploadQuery},
 };
 use triton_http::{ClientAddress, monitoring::trace};
@@ -77,7 +77,7 @@ pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError>
     // Hand-ins count for the owner, who must still be able to upload.
     let own_max = if new.hand_in.is_some() { UNFINISHED_OWN_MAX / 2 } else { UNFINISHED_OWN_MAX };
     check_unfinished_limits(app, &client, owner, own_max).await?;
-    let (id, now) = (VideoId::generate(), clock::now());
+    let (id, now) = (VideoId::generate(), app.now());
     let record = UploadRecord {
         v: 1,
         id,
@@ -104,8 +104,8 @@ pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError>
     };
     let mut change = Change::new().put(RecordKey::upload(id), Expect::Absent, &record)?;
     if record.kind != UploadKind::Partial {
-        let mut video = VideoRecord::uploading(id, owner, &metadata.file_name);
-        metadata.details.apply(&mut video).map_err(UploadError::from)?;
+        let mut video = VideoRecord::uploading(id, owner, &metadata.file_name, app.now());
+        metadata.details.apply(&mut video, app.now()).map_err(UploadError::from)?;
         video.downloads_off = new.hand_in.as_ref().is_some_and(|open| open.link.downloads_off);
         video.hand_in = record.hand_in_link.map(|link| {
             let (sender, from) = (new.caller.user_id(), sender_name(&new.caller, &metadata.sender));

@@ -1,7 +1,7 @@
 //! Ends an upload that has not become a video: it was cancelled, refused or has expired.
 
 use jiff::SignedDuration;
-use triton_api::{Generation, Refusal, VideoId, clock, rest::video::VideoState};
+use triton_api::{Generation, Refusal, VideoId, rest::video::VideoState};
 use triton_metadata::{
     journal::{Change, Expect, decide},
     store::Stored,
@@ -49,7 +49,7 @@ async fn build_change(
     refusal: Option<Refusal>,
 ) -> Result<(Change, Generation), TusError> {
     let Stored { value: mut record, revision } = upload;
-    let (id, now) = (record.id, clock::now());
+    let (id, now) = (record.id, app.now());
     let mut change = Change::new();
     let mut generation = Generation::new(0);
     if record.kind != UploadKind::Partial

@@ -6,7 +6,7 @@ use std::{collections::HashMap, time::Duration};
 use futures_util::FutureExt as _;
 use jiff::Timestamp;
 use tokio::time::Instant;
-use triton_api::{VideoId, clock};
+use triton_api::VideoId;
 use triton_metadata::{
     journal::{Change, Expect, Revision},
     store::{StoreError, Stored},
@@ -97,7 +97,7 @@ fn step(record: &UploadRecord, unchanged_for: Duration, now: Timestamp) -> Optio
 pub async fn sweep(app: &App, last_changes: &mut LastChanges) -> Result<(), StoreError> {
     let uploads = app.store.list::<UploadRecord>("upload/", UPLOADS_PER_ROUND_MAX).await?;
     let uploads: Vec<_> = uploads.into_iter().map(|(_, upload)| upload).collect();
-    let (unchanged, now) = (last_changes.update(&uploads, clock::instant()), clock::now());
+    let (unchanged, now) = (last_changes.update(&uploads, app.clock().instant()), app.now());
     let due = uploads.into_iter().zip(unchanged).filter_map(|(upload, unchanged_for)| {
         let step = step(&upload.value, unchanged_for, now)?;
         Some((step, upload))
@@ -147,7 +147,7 @@ async fn finish_recording(app: &App, upload: Stored<UploadRecord>) -> Result<(),
         Some(false) => {
             let record = recording::with_stored_length(&app.ring, record).await?;
             tracing::info!(upload.id = %record.id, len_bytes = record.len_bytes, "ending an abandoned recording");
-            let value = UploadRecord { expires_at: clock::now() + app.uploads.expiry, ..record };
+            let value = UploadRecord { expires_at: app.now() + app.uploads.expiry, ..record };
             finish_unattended(app, Stored { value, revision }).await?;
         }
         // A later round asks the nodes again.
@@ -159,7 +159,7 @@ async fn finish_recording(app: &App, upload: Stored<UploadRecord>) -> Result<(),
 /// Updates the upload's record, which only one web service can do, and then finishes the upload in the background.
 async fn finish_unattended(app: &App, upload: Stored<UploadRecord>) -> Result<(), TusError> {
     let Stored { value: record, revision } = upload;
-    let record = UploadRecord { touched_at: clock::now(), ..record };
+    let record = UploadRecord { touched_at: app.now(), ..record };
     let (id, kind) = (record.id, record.kind);
     app.journal.commit(Change::new().put(RecordKey::upload(id), Expect::At(revision), &record)?).await?;
     tracing::info!(upload.id = %id, "finishing a complete upload that no request is working on");
@@ -193,7 +193,7 @@ pub(super) async fn clean_up(app: &App, id: VideoId) -> Result<(), TusError> {
         return Ok(());
     }
     record.tails.retain(|token| !deleted.contains(token));
-    let is_over = record.tails.is_empty() && record.expires_at <= clock::now();
+    let is_over = record.tails.is_empty() && record.expires_at <= app.now();
     let change = match is_over {
         true => Change::new().delete(key, Expect::At(revision)),
         false if deleted.is_empty() => return Ok(()),

@@ -3,7 +3,7 @@
 use std::{future::Future, time::Duration};
 
 use tokio::time::sleep;
-use triton_api::{VideoId, clock};
+use triton_api::VideoId;
 use triton_metadata::{
     journal::{Change, Expect},
     store::Stored,
@@ -52,7 +52,7 @@ async fn touch(app: &App, id: VideoId) -> Result<(), TusError> {
     if record.state != UploadState::Open {
         return Ok(());
     }
-    let record = UploadRecord { touched_at: clock::now(), ..record };
+    let record = UploadRecord { touched_at: app.now(), ..record };
     match app.journal.commit(Change::new().put(key, Expect::At(revision), &record)?).await {
         Ok(_) => Ok(()),
         // Another change has updated the record, which serves the same purpose.

@@ -2,10 +2,10 @@
 
 use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::LOCATION};
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 use triton_accounts::{Action, Identity, Unaudited, is_in_charge_of, list_viewer, may_collection};
 use triton_api::{
-    CollectionId, Language, Page, clock,
+    CollectionId, Language, Page,
     rest::{
         collection::{Collection, CollectionPatch, CollectionQuery, NewCollection, route},
         video::VideoSort,
@@ -56,7 +56,7 @@ pub(super) async fn list(
         let viewer = list_viewer(&caller, (query.all && !query.mine) || matches!(caller, Identity::Operator { .. }));
         let after = query.cursor.as_deref().map(|cursor| position(cursor, VideoSort::Title)).transpose()?;
         let (mine, search, language) = (query.mine, query.q.unwrap_or_default(), language.clone());
-        let due_after = query.due.then(|| clock::now() - OVERDUE_LISTED_FOR);
+        let due_after = query.due.then(|| app.now() - OVERDUE_LISTED_FOR);
         // Ask for one more entry than needed, to find out if there is a next page.
         let found = app
             .store
@@ -77,7 +77,7 @@ pub(super) async fn list(
         (ids, last.map(|last| cursor(last, VideoSort::Title)))
     };
     let mut listed = visible(&app, &caller, &ids).await?;
-    listed.retain(|collection| !collection.is_archived || is_in_charge_of(&caller, collection));
+    listed.retain(|collection| !collection.is_archived || is_in_charge_of(&caller, collection, app.now()));
     let summaries = listed.iter().map(|one| Box::pin(summary(&app, &caller, one, &pinned, language.clone())));
     let mut items = list_items::build(summaries.collect()).await?;
     if query.completion {
@@ -115,7 +115,8 @@ async fn visible(app: &App, caller: &Identity, ids: &[CollectionId]) -> Result<V
     let mut collections = Vec::with_capacity(ids.len());
     for id in ids {
         let collection = app.store.collection(*id).await?.map(|collection| collection.value);
-        collections.extend(collection.filter(|collection| may_collection(caller, Action::Watch, collection)));
+        collections
+            .extend(collection.filter(|collection| may_collection(caller, Action::Watch, collection, app.now())));
     }
     Ok(collections)
 }
@@ -127,7 +128,7 @@ pub(super) async fn details(
     language: Option<Language>,
 ) -> Result<Json<Collection>, ApiError> {
     // An edit can take the right from its own caller.
-    let videos = if may_collection(caller, Action::Watch, collection) {
+    let videos = if may_collection(caller, Action::Watch, collection, app.now()) {
         entries::listed(app, caller, collection, EntryListing { language, ..EntryListing::default() }).await?
     } else {
         Vec::new()
@@ -150,14 +151,15 @@ pub(super) async fn create(
     caller: Identity,
     new: Result<Json<NewCollection>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
-    require_creating(&caller)?;
+    require_creating(&caller, app.now())?;
     let collection = collections::create(&app, &caller, &new?.0.into()).await?;
     let location = route::COLLECTION.replace("{id}", &collection.id.to_string());
     Ok((StatusCode::CREATED, [(LOCATION, location)], details(&app, &caller, &collection, None).await?))
 }
 
-pub(super) fn require_creating(caller: &Identity) -> Result<(), ApiError> {
-    if may_collection(caller, Action::Own, &CollectionRecord::new(CollectionId::generate(), caller.user_id())) {
+pub(super) fn require_creating(caller: &Identity, now: Timestamp) -> Result<(), ApiError> {
+    if may_collection(caller, Action::Own, &CollectionRecord::new(CollectionId::generate(), caller.user_id(), now), now)
+    {
         return Ok(());
     }
     Err(caller.refusal("You need the role creator to create collections. An API token needs the scope `manage`."))
@@ -194,7 +196,7 @@ pub(super) async fn saved(
     caller: Identity,
     Viewer(person): Viewer,
 ) -> Result<Json<Collection>, ApiError> {
-    details(&app, &caller, &CollectionRecord::saved_by(person), None).await
+    details(&app, &caller, &CollectionRecord::saved_by(person, app.now()), None).await
 }
 
 /// Change a collection.

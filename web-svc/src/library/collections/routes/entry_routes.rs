@@ -4,6 +4,7 @@ use std::collections::HashSet;
 
 use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode};
+use jiff::Timestamp;
 use serde::Deserialize;
 use triton_accounts::{Action, Identity, Unaudited};
 use triton_api::{
@@ -115,7 +116,7 @@ pub(super) async fn place(
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Watch>,
     places: Result<Json<NewPlaces>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
-    let unaudited = require_arranging(&caller, &collection)?;
+    let unaudited = require_arranging(&caller, &collection, app.now())?;
     let NewPlaces { ids, before, lend } = places?.0;
     let mut ids = checked_selection(ids)?;
     for id in ids.iter().chain(&before) {
@@ -147,7 +148,7 @@ pub(super) async fn remove(
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Watch>,
     Path(ShortcutPath { video_id }): Path<ShortcutPath>,
 ) -> Result<impl IntoResponse, ApiError> {
-    let unaudited = require_arranging(&caller, &collection)?;
+    let unaudited = require_arranging(&caller, &collection, app.now())?;
     loans::end(&app, &caller, video_id, collection.id).await?;
     entries::remove_shortcut(&app, &collection, video_id).await?;
     Ok((unaudited, StatusCode::NO_CONTENT))
@@ -157,9 +158,10 @@ pub(super) async fn remove(
 fn require_arranging(
     caller: &Identity,
     collection: &CollectionRecord,
+    now: Timestamp,
 ) -> Result<Option<Extension<Unaudited>>, ApiError> {
     if collection.saver().is_some() {
         return Ok(Some(Extension(Unaudited)));
     }
-    require_on_collection(caller, Action::Manage, collection).map(|()| None)
+    require_on_collection(caller, Action::Manage, collection, now).map(|()| None)
 }

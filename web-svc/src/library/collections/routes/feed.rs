@@ -58,8 +58,8 @@ pub(super) async fn feed(
         let Some(video) = visible_video(&app, &Identity::ANYBODY, listed.id).await? else { continue };
         // The addresses in a feed have no grant, which a loan needs.
         let home = app.store.home_of(&video).await?;
-        let is_open = is_visible(&Identity::ANYBODY, &video, home.as_ref());
-        let has_file = may_download(&Identity::ANYBODY, &video, home.as_ref());
+        let is_open = is_visible(&Identity::ANYBODY, &video, home.as_ref(), app.now());
+        let has_file = may_download(&Identity::ANYBODY, &video, home.as_ref(), app.now());
         items.push_str(&item(&video, is_open, has_file, &origin));
         oldest_poster = video.poster_path().filter(|_| is_open).or(oldest_poster);
     }

@@ -109,7 +109,7 @@ pub(super) async fn copy(
     headers: HeaderMap,
     new: Result<Json<NewCopy>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
-    require_creating(&caller)?;
+    require_creating(&caller, app.now())?;
     let language = language(&headers);
     let (copy, not_lent) =
         Box::pin(collections::copy::copy(&app, &caller, &collection, new?.0, language.clone())).await?;

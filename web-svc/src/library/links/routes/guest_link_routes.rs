@@ -4,7 +4,7 @@ use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::LOCATION};
 use triton_accounts::{Identity, Unaudited};
 use triton_api::{
-    CollectionId, LinkId, Page, clock,
+    CollectionId, LinkId, Page,
     rest::{
         collection::{GuestRequest, SharedCollection, route},
         share::{NewShareLink, ShareLink},
@@ -49,7 +49,7 @@ pub(super) async fn list(
     AuthorizedCollection { collection, .. }: AuthorizedCollection<Manage>,
     headers: HeaderMap,
 ) -> Json<Page<ShareLink>> {
-    let live = collection.links.iter().filter(|link| link.is_live(clock::now()));
+    let live = collection.links.iter().filter(|link| link.is_live(app.now()));
     Json(Page { items: live.map(|link| view(&app, &headers, PAGE, link)).collect(), next_cursor: None })
 }
 
@@ -140,7 +140,7 @@ pub(super) async fn open(
     body: Option<Json<GuestRequest>>,
 ) -> Result<(Extension<Unaudited>, Json<SharedCollection>), ApiError> {
     let GuestRequest { password, cursor } = body.map(|Json(body)| body).unwrap_or_default();
-    let (collection, link) = open_collection(&app, &token, |collection| &collection.links).await?;
+    let (collection, link) = open_collection(&app, &token, |collection, _| &collection.links).await?;
     check_password(&app, client, &link, password.as_deref()).await?;
     let filter = EntryListing { language: language(&headers), link: Some(link.id), ..EntryListing::default() };
     let videos = entries::listed(&app, &caller, &collection, filter).await?;

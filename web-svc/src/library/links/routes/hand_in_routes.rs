@@ -5,7 +5,7 @@ use http::{HeaderMap, StatusCode, header::LOCATION};
 use jiff::Timestamp;
 use triton_accounts::{Identity, finds};
 use triton_api::{
-    CollectionId, LinkId, Page, clock,
+    CollectionId, LinkId, Page,
     rest::{
         hand_in::{
             HandInLink, HandInLinkPatch, HandInLinkQuery, MissingHandIns, MissingQuery, NewHandInLink, OpenHandInLink,
@@ -70,7 +70,7 @@ pub(super) async fn list(
     Query(query): Query<HandInLinkQuery>,
     headers: HeaderMap,
 ) -> Result<Json<Page<HandInLink>>, ApiError> {
-    let links: Vec<_> = collection.assignments().filter(|link| query.expired || link.is_live(clock::now())).collect();
+    let links: Vec<_> = collection.assignments().filter(|link| query.expired || link.is_live(app.now())).collect();
     let ids: Vec<LinkId> = links.iter().map(|link| link.id).collect();
     let totals = app.store.hand_in_totals(&ids).await?;
     let item = |link: &LinkRecord| summary(&app, &headers, link, totals.get(&link.id).copied().unwrap_or_default());
@@ -231,7 +231,7 @@ pub(super) async fn open(
         (bytes_left_for_hand_in(&app, &open).await?, open.link.expires_at.unwrap_or(Timestamp::MAX));
     let allow_download = Some(!open.link.downloads_off);
     Ok(Json(OpenHandInLink {
-        collection: finds(&caller, &open.collection).then_some(open.collection.id),
+        collection: finds(&caller, &open.collection, app.now()).then_some(open.collection.id),
         title: open.collection.title,
         name: open.link.name,
         owner,

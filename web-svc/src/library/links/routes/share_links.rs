@@ -5,7 +5,7 @@ use http::{HeaderMap, StatusCode, header::LOCATION};
 use serde::Deserialize;
 use triton_accounts::Unaudited;
 use triton_api::{
-    LinkId, Page, VideoId, clock,
+    LinkId, Page, VideoId,
     rest::share::{LinkPassword, NewShareLink, ShareLink, SharedVideo, route},
 };
 use triton_http::{
@@ -57,7 +57,7 @@ pub(super) async fn list(
     Authorized { video, .. }: Authorized<Manage>,
     headers: HeaderMap,
 ) -> Json<Page<ShareLink>> {
-    let now = clock::now();
+    let now = app.now();
     let live = video.value.links.iter().filter(|link| link.is_live(now));
     Json(Page { items: live.map(|link| view(&app, &headers, "s", link)).collect(), next_cursor: None })
 }

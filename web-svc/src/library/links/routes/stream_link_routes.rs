@@ -4,7 +4,7 @@ use axum::{Extension, extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::LOCATION};
 use triton_accounts::Unaudited;
 use triton_api::{
-    LinkId, Page, StreamId, clock,
+    LinkId, Page, StreamId,
     rest::{
         share::LinkPassword,
         stream::{NewStreamLink, SharedStream, StreamLink, route},
@@ -49,7 +49,7 @@ pub(super) async fn list(
     ManagedStream { stream, .. }: ManagedStream,
     headers: HeaderMap,
 ) -> Json<Page<StreamLink>> {
-    let live = stream.links.iter().filter(|link| link.is_live(clock::now()));
+    let live = stream.links.iter().filter(|link| link.is_live(app.now()));
     Json(Page { items: live.map(|link| view(&app, &headers, link)).collect(), next_cursor: None })
 }
 

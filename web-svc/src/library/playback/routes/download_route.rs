@@ -49,7 +49,7 @@ pub(super) async fn download(
 ) -> Result<Response, ApiError> {
     let (id, video) = (permit.id(), video.value);
     video.check_has_original()?;
-    let file = if !query.cut && may(&caller, Action::Manage, &video, &collections) {
+    let file = if !query.cut && may(&caller, Action::Manage, &video, &collections, app.now()) {
         DownloadFile::original(&video)
     } else {
         let detail = "The cut video is being prepared. Download it when it plays.";

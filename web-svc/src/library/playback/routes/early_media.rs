@@ -79,8 +79,10 @@ async fn segment(
         VideoRecord::media_file(wanted.id, wanted.generation, rendition.as_str(), &file).ok_or_else(not_a_file)?;
     // A job that is still running may give this address other bytes for the same audio.
     let freshness = if rendition == wanted.track.rendition() { Freshness::Immutable } else { Freshness::Revalidate };
-    let meta =
-        ContentMeta { media_type: segment_type(rendition.as_str()), cache_control: playable.cache_control(freshness) };
+    let meta = ContentMeta {
+        media_type: segment_type(rendition.as_str()),
+        cache_control: playable.cache_control(freshness, app.now()),
+    };
     let mut response = serve_cached(&app, &playable, &key, meta, &headers).await?;
     // The page tells a slow server from a slow line by this.
     let timing = HeaderValue::try_from(format!("encode;dur={}", waited.as_millis())).ok();
@@ -128,5 +130,5 @@ async fn playlist(
     let playlist = early.and_then(|early| early.hls_media(&track.rendition()));
     let playlist =
         playlist.ok_or_else(|| ApiError::not_found("The video has no such rendition, or it was replaced."))?;
-    text(playable, headers, HLS_TYPE, playlist)
+    text(playable, headers, HLS_TYPE, playlist, app.now())
 }

@@ -56,6 +56,6 @@ fn segment(app: &App, playable: &Playable, path: &str, headers: &HeaderMap) -> O
     } else {
         app.hot_cache.get_if_cached(&VideoRecord::media_file(id, generation, rendition, file)?)?
     };
-    let meta = segment_meta(playable, rendition);
+    let meta = segment_meta(playable, rendition, app.now());
     Content { etag: &blob.etag, len_bytes: blob.content.len() as u64, meta }.answer_from(&blob.content, headers).ok()
 }

@@ -3,6 +3,7 @@
 use axum::{extract::State, response::Response};
 use bytes::Bytes;
 use http::{HeaderMap, Uri};
+use jiff::Timestamp;
 use serde::Deserialize;
 use triton_api::{
     BlobKey, Generation, ProblemType, VideoId,
@@ -68,7 +69,7 @@ pub(super) async fn dash(
     }
     let choice = if uri.query() == Some(WITH_LADDER_QUERY) { WhileEarly::Both } else { WhileEarly::Early };
     let (presentation, _) = presentation(&app, &playable, choice).await?;
-    text(&playable, &headers, "application/dash+xml", presentation.dash_manifest())
+    text(&playable, &headers, "application/dash+xml", presentation.dash_manifest(), app.now())
 }
 
 /// Players reload the manifest of such a video at the same address, so their first request cannot be told from the others.
@@ -97,7 +98,7 @@ pub(super) async fn hls(
         }
         _ => presentation(&app, &playable, WhileEarly::Early).await?.0.hls_master(),
     };
-    text(&playable, &headers, HLS_TYPE, playlist)
+    text(&playable, &headers, HLS_TYPE, playlist, app.now())
 }
 
 /// Get the preview image.
@@ -111,7 +112,10 @@ pub(super) async fn poster(
     Query(PosterQuery { small }): Query<PosterQuery>,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
-    let meta = ContentMeta { media_type: "image/jpeg", cache_control: playable.cache_control(Freshness::Revalidate) };
+    let meta = ContentMeta {
+        media_type: "image/jpeg",
+        cache_control: playable.cache_control(Freshness::Revalidate, app.now()),
+    };
     let answer = |picture: Bytes| {
         let etag = immutable_content::etag(blake3::hash(&picture).to_hex())?;
         Content { etag: &etag, len_bytes: picture.len() as u64, meta }.answer_from(&picture, &headers)
@@ -230,7 +234,7 @@ async fn final_file(
     // Slides can be hidden, so only their own routes serve them.
     let key = key.filter(|_| rendition != DeckRecord::FOLDER);
     let key = key.ok_or_else(|| ApiError::not_found("This is not the name of a video file."))?;
-    let meta = segment_meta(playable, rendition);
+    let meta = segment_meta(playable, rendition, app.now());
     match playable.publication() {
         Publication::Playing(playing) if playing == *generation => {
             serve_cached(app, playable, &key, meta, headers).await
@@ -241,8 +245,11 @@ async fn final_file(
     }
 }
 
-pub(crate) fn segment_meta(playable: &Playable, rendition: &str) -> ContentMeta {
-    ContentMeta { media_type: segment_type(rendition), cache_control: playable.cache_control(Freshness::Immutable) }
+pub(crate) fn segment_meta(playable: &Playable, rendition: &str, now: Timestamp) -> ContentMeta {
+    ContentMeta {
+        media_type: segment_type(rendition),
+        cache_control: playable.cache_control(Freshness::Immutable, now),
+    }
 }
 
 pub(crate) fn segment_type(rendition: &str) -> &'static str {
@@ -263,7 +270,7 @@ async fn media_playlist(
     let playlist = name.filter(|_| published.generation == generation).and_then(|name| write(&presentation, &name));
     let playlist =
         playlist.ok_or_else(|| ApiError::not_found("The video has no such rendition, or it was replaced."))?;
-    text(playable, headers, HLS_TYPE, playlist)
+    text(playable, headers, HLS_TYPE, playlist, app.now())
 }
 
 async fn still_image(
@@ -274,7 +281,7 @@ async fn still_image(
     headers: &HeaderMap,
 ) -> Result<Response, ApiError> {
     let Publication::Playing(playing) = playable.publication() else { return Err(not_playable()) };
-    let meta = ContentMeta { media_type, cache_control: playable.cache_control(Freshness::Revalidate) };
+    let meta = ContentMeta { media_type, cache_control: playable.cache_control(Freshness::Revalidate, app.now()) };
     let key = VideoRecord::still_file(playable.id(), playing, file);
     serve_cached(app, playable, &key, meta, headers).await
 }
@@ -324,9 +331,10 @@ pub(crate) fn text(
     headers: &HeaderMap,
     media_type: &'static str,
     text: String,
+    now: Timestamp,
 ) -> Result<Response, ApiError> {
     let etag = immutable_content::etag(blake3::hash(text.as_bytes()).to_hex())?;
-    let meta = ContentMeta { media_type, cache_control: playable.cache_control(Freshness::Revalidate) };
+    let meta = ContentMeta { media_type, cache_control: playable.cache_control(Freshness::Revalidate, now) };
     let text = Bytes::from(text);
     Content { etag: &etag, len_bytes: text.len() as u64, meta }.answer_from(&text, headers)
 }

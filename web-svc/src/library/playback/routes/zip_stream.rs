@@ -12,7 +12,7 @@ use futures_util::{
     stream::{self, BoxStream},
 };
 use jiff::{Timestamp, tz::TimeZone};
-use triton_api::{VideoId, clock};
+use triton_api::VideoId;
 use triton_records::VideoRecord;
 use triton_ring::RingError;
 use zip::{
@@ -101,7 +101,7 @@ impl Archive {
             if let Some(piece) = self.file.try_next().await.map_err(io::Error::other)? {
                 writer.write_all(&piece)?;
             } else if let Some((name, content)) = self.documents.next() {
-                writer.start_file(name, options(clock::now(), content.len() as u64))?;
+                writer.start_file(name, options(self.app.now(), content.len() as u64))?;
                 writer.write_all(&content)?;
             } else if let Some(id) = self.waiting.next() {
                 let video = self.downloader.permitted(&self.app, id).await.unwrap_or_else(|error| {
@@ -212,8 +212,10 @@ mod tests {
             ("..", "a./../x", "_"),
             ("NUL", "a.mp4", "_NUL.mp4"),
         ] {
-            let video =
-                patched(&VideoRecord::uploading(VideoId::generate(), None, file), json!({"title": title.to_owned()}));
+            let video = patched(
+                &VideoRecord::uploading(VideoId::generate(), None, file, Timestamp::now()),
+                json!({"title": title.to_owned()}),
+            );
             assert_eq!(names.of(&video, &DownloadFile::original(&video)), name);
         }
     }

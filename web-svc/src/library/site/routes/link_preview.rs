@@ -30,13 +30,14 @@ impl Subject {
         if let Some(id) = path.trim_start_matches("embed/").strip_prefix("c/").and_then(|id| id.parse().ok()) {
             let collection = app.store.collection(id).await?.map(|collection| Box::new(collection.value));
             return Ok(collection
-                .filter(|found| may_collection(&Identity::ANYBODY, Action::Watch, found))
+                .filter(|found| may_collection(&Identity::ANYBODY, Action::Watch, found, app.now()))
                 .map(Self::Collection));
         }
         if let Some(id) = path.strip_prefix("live/").and_then(|id| id.parse().ok()) {
             let Some(stream) = app.store.stream(id).await? else { return Ok(None) };
-            let video = stream.value.as_video();
-            let is_open = may(&Identity::ANYBODY, Action::Watch, &video, app.store.home_of(&video).await?.as_ref());
+            let video = stream.value.as_video(app.now());
+            let is_open =
+                may(&Identity::ANYBODY, Action::Watch, &video, app.store.home_of(&video).await?.as_ref(), app.now());
             return Ok(is_open.then(|| Self::Stream(Box::new(stream.value))));
         }
         let id = path.strip_prefix("v/").or_else(|| path.strip_prefix("embed/"));
@@ -44,7 +45,7 @@ impl Subject {
         let Some(video) = visible_video(app, &Identity::ANYBODY, id).await? else { return Ok(None) };
         let home = app.store.home_of(&video).await?;
         // A preview lasts, so it cannot use the grant that a loan needs.
-        if !may(&Identity::ANYBODY, Action::Watch, &video, home.as_ref()) {
+        if !may(&Identity::ANYBODY, Action::Watch, &video, home.as_ref(), app.now()) {
             return Ok(None);
         }
         let visibility = match (video.visibility, home) {

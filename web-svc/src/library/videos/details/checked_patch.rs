@@ -81,14 +81,14 @@ impl CheckedPatch {
         before: &VideoRecord,
     ) -> Result<(VideoRecord, Vec<NotedChange>), ApiError> {
         let mut video = before.clone();
-        self.set_fields(&mut video)?;
+        self.set_fields(&mut video, app.now())?;
         require_features(app, before, &video)?;
         let former = people::existing(app, People::of(&before.access)).await?;
         let audience = self.shared_with.clone().unwrap_or_else(|| former.clone());
         let has_new_owner = video.access.owner != before.access.owner;
         let has_left_home = before.collection.is_some() && video.collection != before.collection;
         if has_new_owner {
-            Permit::of_owner(caller, before)?;
+            Permit::of_owner(caller, before, app.now())?;
         }
         if has_new_owner || has_left_home {
             let home = app.store.home_of(&video).await?;
@@ -99,7 +99,7 @@ impl CheckedPatch {
         Ok((video, changes))
     }
 
-    fn set_fields(&self, video: &mut VideoRecord) -> Result<(), Refusal> {
+    fn set_fields(&self, video: &mut VideoRecord, now: Timestamp) -> Result<(), Refusal> {
         let patch = self.patch.clone();
         video.title = patch.title.unwrap_or_else(|| video.title.clone());
         let reviewed = (patch.released == Some(true)).then_some(Event::Reviewed);
@@ -107,9 +107,9 @@ impl CheckedPatch {
             Some(generation) => Event::VersionDescribed(generation, description),
             None => Event::Described(description),
         });
-        described.into_iter().chain(reviewed).try_for_each(|event| video.apply(event))?;
+        described.into_iter().chain(reviewed).try_for_each(|event| video.apply(event, now))?;
         if let Some(is_hidden) = patch.slides_hidden {
-            video.apply(Event::SlidesHidden(is_hidden))?;
+            video.apply(Event::SlidesHidden(is_hidden), now)?;
         }
         video.downloads_off = patch.allow_download.map_or(video.downloads_off, |is_allowed| !is_allowed);
         video.allow_comments = patch.allow_comments.unwrap_or(video.allow_comments);
@@ -140,7 +140,7 @@ impl CheckedPatch {
 /// Looks up the new owner, and checks that the videos fit into their quota.
 async fn new_owner(app: &App, caller: &Identity, name: &str, videos: &[VideoRecord]) -> Result<UserId, ApiError> {
     for video in videos {
-        Permit::of_owner(caller, video)?;
+        Permit::of_owner(caller, video, app.now())?;
     }
     let owner = people::creator(app, name).await?;
     let mut bytes = 0;

@@ -120,15 +120,15 @@ impl<'a> Edit<'a> {
             change = change.put_video(&app.store, &before, &mut after).await?;
             moved.extend((before.value.collection != after.collection).then_some(after.id));
             noted.extend(changes);
-            notices.extend(causes::of_video(Some(&before.value), &after, caller.user_id()));
+            notices.extend(causes::of_video(Some(&before.value), &after, caller.user_id(), app.now()));
         }
         if let Some(home) = patch.new_home().filter(|_| !moved.is_empty()) {
             let Stored { value: home, revision } = collections::find(app, home.id).await?;
-            require_on_collection(caller, Action::Manage, &home)?;
+            require_on_collection(caller, Action::Manage, &home, app.now())?;
             change = change.require(RecordKey::collection(home.id), Expect::At(revision));
             change = entries::with_moved_in(app, &home, &moved, change).await?;
         }
-        Ok((noted, Some(change.with_notices(notices)?)))
+        Ok((noted, Some(change.with_notices(notices, app.now())?)))
     }
 }
 

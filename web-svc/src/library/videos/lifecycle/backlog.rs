@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use tracing::Instrument as _;
 use triton_api::{
-    ProblemType, VideoId, clock,
+    ProblemType, VideoId,
     rest::video::{FailureCause, VideoState},
 };
 use triton_http::{ApiError, background::BackgroundWork, monitoring::trace::Operation};
@@ -98,7 +98,7 @@ impl Backlog {
 
     async fn begin_next(&mut self) -> Result<(), ApiError> {
         let store = &self.app.store;
-        let is_busy = !store.runnable_jobs(clock::now(), Line::Bulk.priorities(), &[], 1).await?.is_empty();
+        let is_busy = !store.runnable_jobs(store.now(), Line::Bulk.priorities(), &[], 1).await?.is_empty();
         if is_busy && self.last_attempt.elapsed() < RETRY_INTERVAL {
             return Ok(());
         }
@@ -163,7 +163,7 @@ async fn queue_traced(app: &App, video: &VideoRecord, is_bulk: bool) -> Result<V
 }
 
 async fn queue(app: &App, video: &VideoRecord, is_bulk: bool) -> Result<VideoRecord, ApiError> {
-    let since = clock::now();
+    let since = app.now();
     match generation::plan(app, video).await? {
         Ok(plan) => generation::begin(app, video, &plan, since, is_bulk, |_| Ok(())).await,
         Err(refusal) => {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use futures_util::FutureExt as _;
 use jiff::SignedDuration;
 use tokio::sync::SemaphorePermit;
-use triton_api::{Generation, Refusal, VideoId, clock};
+use triton_api::{Generation, Refusal, VideoId};
 use triton_metadata::{
     journal::{Change, Expect, JournalError, Revision},
     store::{StoreError, Stored},
@@ -59,7 +59,7 @@ impl<'a> Commit<'a> {
         }
         let before = &commit.before.value;
         let mut change = trash(app, before, Some(&commit.after)).await?;
-        for job in commit.after.new_jobs(before) {
+        for job in commit.after.new_jobs(before, app.now()) {
             change = change.put(job.key(), Expect::Anything, &job)?;
         }
         if commit.changes_video() {
@@ -80,7 +80,7 @@ impl<'a> Commit<'a> {
         if after.generation != before.generation {
             backlog::begin_changed(self.app, after);
         }
-        if after.has_left_jobs(before)
+        if after.has_left_jobs(before, self.app.now())
             && let Err(error) = delete_jobs(self.app, before.id, before.generation).await
         {
             tracing::warn!(video.id = %before.id, %error, "needless jobs stay for now, but their results are refused");
@@ -138,7 +138,7 @@ pub(crate) async fn store_note(app: &App, video: &mut VideoRecord) -> Result<(),
     if let Some((name, content)) = video.missing_note() {
         store_blob(app, video.id, BlobSet::Note(name.clone()), content.into()).await?;
         // Only uploads refuse this, and they have no edits.
-        video.apply(Event::Noted(name)).ok();
+        video.apply(Event::Noted(name), app.now()).ok();
     }
     Ok(())
 }
@@ -146,7 +146,7 @@ pub(crate) async fn store_note(app: &App, video: &mut VideoRecord) -> Result<(),
 /// The change that deletes everything that `before` owns and `after` does not. Without `after`, the video ends.
 pub(super) async fn trash(app: &App, before: &Media, after: Option<&Media>) -> Result<Change, JournalError> {
     let (id, mut change) = (before.id, Change::new());
-    let empty = || TrashRecord::of_original(id, 0, clock::now() + TRASH_GRACE);
+    let empty = || TrashRecord::of_original(id, 0, app.now() + TRASH_GRACE);
     let mut captions = empty();
     for set in before.dropped_blobs(after) {
         let (key, trash) = match set {
@@ -172,10 +172,9 @@ pub(super) async fn trash(app: &App, before: &Media, after: Option<&Media>) -> R
             }
             BlobSet::Slides(name) => (RecordKey::file_trash(id, &name), TrashRecord { slides: Some(name), ..empty() }),
             // No client reads a note, and a recovery is in doubt while there are two.
-            BlobSet::Note(name) => (
-                RecordKey::file_trash(id, &name),
-                TrashRecord { note: Some(name), not_before: clock::now(), ..empty() },
-            ),
+            BlobSet::Note(name) => {
+                (RecordKey::file_trash(id, &name), TrashRecord { note: Some(name), not_before: app.now(), ..empty() })
+            }
             BlobSet::Early(generation) => {
                 let pieces = app.store.early_pieces(id, generation).await.map_err(JournalError::Unavailable)?;
                 if pieces.is_empty() {

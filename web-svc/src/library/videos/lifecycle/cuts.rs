@@ -34,7 +34,7 @@ pub(crate) async fn set(
         // The parts have the time of the original, so only the file has to be the same.
         before.version(generation)?;
         let mut video = before.clone();
-        video.apply(Event::Cut(keep.to_vec()))?;
+        video.apply(Event::Cut(keep.to_vec()), app.now())?;
         let uncut = before.uncut()?;
         let changed = || JournalError::Conflict { key: RecordKey::video(video.id).into() };
         let plan = plan(app, video.id, uncut, keep).await?.ok_or_else(changed)?.map_err(Refusal::invalid)?;
@@ -67,8 +67,8 @@ async fn without_cuts(app: &App, mut video: VideoRecord) -> Result<VideoRecord, 
         return Ok(video.check_received().map(|()| video)?);
     }
     // A refusal must come before any captions are stored.
-    video.clone().apply(Event::CutsUndone(Vec::new()))?;
+    video.clone().apply(Event::CutsUndone(Vec::new()), app.now())?;
     let captions = move_captions(app, &video, &[]).await?;
-    video.apply(Event::CutsUndone(captions))?;
+    video.apply(Event::CutsUndone(captions), app.now())?;
     Ok(video)
 }

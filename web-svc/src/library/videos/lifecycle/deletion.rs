@@ -3,7 +3,7 @@
 //! A deleted video keeps its record, with `deleted_at`, while it can be restored. No worker leases its jobs.
 
 use jiff::SignedDuration;
-use triton_api::{ProblemType, clock};
+use triton_api::ProblemType;
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Expect, Revision, decide},
@@ -35,7 +35,7 @@ pub(crate) async fn delete(
     check: impl Fn(Revision) -> Result<(), ApiError>,
 ) -> Result<(), ApiError> {
     edit(app, permit.id(), async |Stored { mut value, revision }| {
-        value.apply(Event::Deleted)?;
+        value.apply(Event::Deleted, app.now())?;
         check(revision).map(|()| value)
     })
     .await
@@ -72,7 +72,7 @@ pub(crate) async fn delete_permanently(
 
 /// Permanently deletes videos that can no longer be restored.
 pub(crate) async fn delete_expired(app: &App) -> Result<(), StoreError> {
-    let before = clock::now() - RESTORABLE_FOR;
+    let before = app.now() - RESTORABLE_FOR;
     for id in app.store.videos_deleted_before(before, EXPIRED_ROUND_MAX).await? {
         // Somebody may restore the video at the last moment.
         let check = |video: &Stored<VideoRecord>| match video.value.deleted_at {
@@ -88,7 +88,7 @@ pub(crate) async fn delete_expired(app: &App) -> Result<(), StoreError> {
 
 /// Ends the early renditions that open players have had long enough, and deletes their jobs.
 pub(crate) async fn end_early_renditions(app: &App) -> Result<(), StoreError> {
-    let before = clock::now() - Media::EARLY_KEPT_FOR;
+    let before = app.now() - Media::EARLY_KEPT_FOR;
     for (id, generation) in app.store.expired_early(before, EXPIRED_ROUND_MAX).await? {
         let end = async {
             apply_to::<ApiError>(app, id, Event::EarlyExpired(before)).await?;
@@ -106,9 +106,7 @@ pub(crate) async fn end_early_renditions(app: &App) -> Result<(), StoreError> {
 /// slow in a large library.
 pub(crate) async fn tidy_edited_videos(app: &App) -> Result<(), StoreError> {
     for id in app.store.edited_videos().await?.into_iter().take_while(|_| !app.shutdown.is_cancelled()) {
-        if let Err(error) =
-            apply_to::<ApiError>(app, id, Event::FormerFilesExpired(clock::now() - RESTORABLE_FOR)).await
-        {
+        if let Err(error) = apply_to::<ApiError>(app, id, Event::FormerFilesExpired(app.now() - RESTORABLE_FOR)).await {
             tracing::warn!(video.id = %id, ?error, "cannot tidy an edited video; a later round tries again");
         }
     }

@@ -67,7 +67,7 @@ pub(crate) async fn begin<E: CommitError>(
     let timeline = timelines::with_plan(app, before, planned_since).await;
     write_jobs(app, id, &with_early_if_shown(app, before, plan), place, &timeline).await?;
     let queued = edit(app, id, |Stored { mut value, .. }| {
-        let planned = complete(&mut value).and_then(|()| value.apply(Event::Planned(next)));
+        let planned = complete(&mut value).and_then(|()| value.apply(Event::Planned(next), app.now()));
         std::future::ready(planned.map(|()| value).map_err(|_| E::from(conflict())))
     });
     let queued = queued.await;
@@ -84,7 +84,7 @@ pub(crate) async fn begin<E: CommitError>(
 fn with_early_if_shown(app: &App, before: &VideoRecord, plan: &Plan) -> Plan {
     let next = before.next_generation();
     let mut planned = before.clone();
-    let is_shown = planned.apply(Event::Planned(next)).is_ok() && planned.may_grow(next);
+    let is_shown = planned.apply(Event::Planned(next), app.now()).is_ok() && planned.may_grow(next);
     let plan = Plan { early: None, ..plan.clone() };
     if is_shown && app.membership.require(Feature::EarlyRenditions).is_ok() { plan.with_early() } else { plan }
 }
@@ -107,7 +107,7 @@ async fn write_jobs(
     commit(change.put(RecordKey::timeline(id), Expect::Anything, timeline)?).await?;
     let plan = app.store.plan(id, generation).await.map_err(JournalError::Unavailable)?;
     let plan = plan.ok_or(JournalError::Conflict { key })?;
-    let mut jobs = JobRecord::of_plan(id, generation, &plan);
+    let mut jobs = JobRecord::of_plan(id, generation, &plan, app.now());
     place.assign(&plan, &mut jobs);
     for batch in jobs.chunks(CHANGE_OPS_MAX) {
         commit(batch.iter().try_fold(Change::new(), |change, job| change.put(job.key(), Expect::Absent, job))?).await?;
@@ -123,7 +123,7 @@ pub(super) async fn bring_forward(app: &App, video: &VideoRecord, plan: &Plan) -
     if poster.is_none_or(|job| job.value.priority < JobRecord::BEGINNING_PRIORITY_END) {
         return Ok(());
     }
-    let awaited = JobRecord::of_plan(video.id, video.generation, plan);
+    let awaited = JobRecord::of_plan(video.id, video.generation, plan, app.now());
     let mut change = None;
     for first in awaited.iter().filter(|job| is_awaited_by_viewer(plan, job.kind)).take(CHANGE_OPS_MAX) {
         if let Some(Stored { value: job, revision }) = app.store.get::<JobRecord>(&first.key()).await?

@@ -41,7 +41,7 @@ pub(crate) async fn apply(
 /// Commits an event of the service's own work.
 pub(crate) async fn apply_to<E: CommitError>(app: &App, id: VideoId, event: Event<'_>) -> Result<VideoRecord, E> {
     edit(app, id, |Stored { mut value, .. }| {
-        std::future::ready(value.apply(event.clone()).map(|()| value).map_err(E::from))
+        std::future::ready(value.apply(event.clone(), app.now()).map(|()| value).map_err(E::from))
     })
     .await
 }

@@ -5,7 +5,7 @@
 
 use jiff::Timestamp;
 use triton_api::{
-    Generation, VideoId, clock,
+    Generation, VideoId,
     rest::video::{VideoState, work_timeline::WorkTimeline},
 };
 use triton_http::monitoring::trace;
@@ -19,7 +19,7 @@ use crate::app::App;
 
 pub(crate) async fn view(store: &Store, video: &VideoRecord) -> Result<WorkTimeline, StoreError> {
     let record = read(store, video.id).await.filter(|record| is_current(video, record.generation));
-    let mut record = record.unwrap_or_else(|| TimelineRecord::new(video.generation, None, clock::now()));
+    let mut record = record.unwrap_or_else(|| TimelineRecord::new(video.generation, None, store.now()));
     if video.state == VideoState::Uploading
         && let Some(upload) = store.get::<UploadRecord>(&RecordKey::upload(video.id)).await?
     {
@@ -27,7 +27,7 @@ pub(crate) async fn view(store: &Store, video: &VideoRecord) -> Result<WorkTimel
     }
     let jobs = jobs(store, video.id, video.generation).await?;
     let trace_id = record.traceparent.as_deref().and_then(trace::id_of);
-    Ok(WorkTimeline { trace_id, ..record.view(video, &jobs, clock::now()) })
+    Ok(WorkTimeline { trace_id, ..record.view(video, &jobs, store.now()) })
 }
 
 /// The `traceparent` for the work on a generation.
@@ -55,21 +55,21 @@ pub(super) async fn with_plan(app: &App, video: &VideoRecord, since: Timestamp) 
         _ => TimelineRecord::new(generation, current, since),
     };
     record.generation = generation;
-    record.add_step(TimelineRecord::PLAN, app.membership.own_machine(), since..clock::now());
+    record.add_step(TimelineRecord::PLAN, app.membership.own_machine(), since..app.now());
     record
 }
 
 /// Notes that the running attempt of a job has failed.
 pub(crate) async fn note_failure(store: &Store, journal: &dyn Journal, job: &JobRecord, error: &str) {
     let machine = || job.last_attempt().and_then(|attempt| attempt.machine.clone());
-    let add = |record: &mut TimelineRecord| record.add_failure(job.kind.label(), machine(), error, clock::now());
+    let add = |record: &mut TimelineRecord| record.add_failure(job.kind.label(), machine(), error, store.now());
     note(store, journal, job.video_id, job.generation, &add).await;
 }
 
 /// Notes that this process could not plan the next generation.
 pub(super) async fn note_failed_plan(app: &App, video: &VideoRecord, error: &str) {
     let add = |record: &mut TimelineRecord| {
-        record.add_failure(TimelineRecord::PLAN, app.membership.own_machine(), error, clock::now());
+        record.add_failure(TimelineRecord::PLAN, app.membership.own_machine(), error, app.now());
     };
     note(&app.store, &*app.journal, video.id, video.next_generation(), &add).await;
 }
@@ -77,7 +77,7 @@ pub(super) async fn note_failed_plan(app: &App, video: &VideoRecord, error: &str
 /// Keeps the steps of a generation after this job has published it, or has failed it.
 pub(crate) async fn note_end(app: &App, last: &JobRecord) {
     let Ok(jobs) = jobs(&app.store, last.video_id, last.generation).await else { return };
-    let keep = |record: &mut TimelineRecord| record.keep_steps(&jobs, clock::now());
+    let keep = |record: &mut TimelineRecord| record.keep_steps(&jobs, app.now());
     note(&app.store, &*app.journal, last.video_id, last.generation, &keep).await;
 }
 
@@ -100,7 +100,7 @@ pub(crate) async fn note(
         let mut record = match stored.map(|stored| stored.value) {
             Some(record) if record.generation == generation => record,
             Some(record) if record.generation > generation && !record.has_ended() => return Ok(((), None)),
-            _ => TimelineRecord::new(generation, trace::current(), clock::now()),
+            _ => TimelineRecord::new(generation, trace::current(), store.now()),
         };
         edit(&mut record);
         Ok(((), Some(Change::new().put(key, expected, &record)?)))

@@ -84,6 +84,9 @@ pub(crate) async fn picture(
 ) -> Result<Response, ApiError> {
     let picture = slides::picture(&app, &playable, &file).await?;
     let etag = immutable_content::etag(blake3::hash(&picture).to_hex())?;
-    let meta = ContentMeta { media_type: "image/jpeg", cache_control: playable.cache_control(Freshness::Revalidate) };
+    let meta = ContentMeta {
+        media_type: "image/jpeg",
+        cache_control: playable.cache_control(Freshness::Revalidate, app.now()),
+    };
     Content { etag: &etag, len_bytes: picture.len() as u64, meta }.answer_from(&picture, &headers)
 }

@@ -216,7 +216,7 @@ pub(super) async fn delete(
             video.value.check_received()?;
             precondition.check(video.revision)
         };
-        let permit = Permit::of_owner(&caller, &video.value)?;
+        let permit = Permit::of_owner(&caller, &video.value, app.now())?;
         if video.value.is_on_air() {
             check(&video)?;
             crate::ingest::live::end_and_wait(&app, permit.id()).await?;

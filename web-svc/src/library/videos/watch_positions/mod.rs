@@ -9,7 +9,7 @@ use std::cmp::Reverse;
 
 use jiff::Timestamp;
 use triton_accounts::Identity;
-use triton_api::{Generation, ProblemType, UserId, VideoId, clock};
+use triton_api::{Generation, ProblemType, UserId, VideoId};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, JournalError, decide},
@@ -71,7 +71,7 @@ pub(crate) async fn save(
     })?;
     // Players can report a time shortly after the end.
     let position_ms = version.original_ms(position_ms.min(duration_ms));
-    let position = PositionRecord { v: 1, position_ms, watched_at: clock::now() };
+    let position = PositionRecord { v: 1, position_ms, watched_at: app.now() };
     app.position_writer.save(&app.tasks, NewPosition { person, video: video.id, position }).await
 }
 

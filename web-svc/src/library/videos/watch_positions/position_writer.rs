@@ -162,7 +162,6 @@ impl Committer {
 #[cfg(test)]
 mod tests {
     use futures_util::future::join_all;
-    use triton_api::clock;
     use triton_metadata::{journal::SqliteJournal, store::Durability};
 
     use super::*;
@@ -176,7 +175,7 @@ mod tests {
         let writer = PositionWriter::new(store.clone(), Arc::new(SqliteJournal::new(store.clone())));
         let tasks = TaskTracker::new();
         let saves = videos.iter().zip(0..).map(|(&video, position_ms)| {
-            let position = PositionRecord { v: 1, position_ms, watched_at: clock::now() };
+            let position = PositionRecord { v: 1, position_ms, watched_at: jiff::Timestamp::now() };
             writer.save(&tasks, NewPosition { person, video, position })
         });
         join_all(saves).await.into_iter().flatten().count()

@@ -10,7 +10,7 @@ use http::StatusCode;
 use serde::de::IgnoredAny;
 use triton_accounts::{Identity, Unaudited};
 use triton_api::{
-    BlobHash, BlobKey, ProblemType, clock,
+    BlobHash, BlobKey, ProblemType,
     metadata::BACKUP_FORMAT,
     rest::{
         backup::{BATCH_BLOBS_MAX, BlobSum, Restore, RestoreQuery, Restored, route},
@@ -63,7 +63,7 @@ pub(super) async fn begin(
         Some(_) => {}
         None => check_empty(&app).await?,
     }
-    let restore = RestoreRecord { v: 1, backup, began_at: clock::now(), finished: false };
+    let restore = RestoreRecord { v: 1, backup, began_at: app.now(), finished: false };
     app.journal.commit(Change::new().put(RecordKey::restore(), Expect::Anything, &restore)?).await?;
     Ok(Json(Restore { finished: false }))
 }

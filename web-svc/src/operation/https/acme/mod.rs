@@ -11,7 +11,7 @@ use std::{path::Path, sync::Arc, time::Duration};
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
-use triton_api::{UnknownFields, clock};
+use triton_api::UnknownFields;
 use triton_http::{
     ApiError,
     server::tls::{CertificateError, ServerCertificate},
@@ -94,7 +94,7 @@ pub(crate) async fn order_now(
 ) -> Result<(), ApiError> {
     decide(journal, || async {
         let key = key(directory, name);
-        let now = clock::now();
+        let now = store.now();
         let Some(stored) = store.get::<AcmeRecord>(&key).await?.filter(|stored| stored.value.running_until <= now)
         else {
             return Ok(((), None));
@@ -167,7 +167,7 @@ impl Acme {
     /// Moves the renewal ahead if the authority wants that, as it does when it revokes a certificate.
     pub(super) async fn ask_for_window_if_due(&self) -> Result<(), HttpsError> {
         let claimed = self.change(|record| {
-            let now = clock::now();
+            let now = self.store.now();
             // After a failed order, the pauses decide.
             if now < record.ask_at || record.attempts > 0 {
                 return None;
@@ -188,7 +188,7 @@ impl Acme {
 
     pub(super) async fn order_if_due(&self) -> Result<(), HttpsError> {
         let claimed = self.change(|record| {
-            let now = clock::now();
+            let now = self.store.now();
             (now >= record.order_at).then(|| {
                 let end = record.issued.as_ref().and_then(|issued| issued.parse().ok()).map(|own| own.expires_at);
                 record.order_at = now + pause(record.attempts, end.map(|end| end.duration_since(now)));
@@ -207,8 +207,8 @@ impl Acme {
             match &ordered {
                 Ok((issued, lifetime)) => {
                     (record.issued, record.problem, record.attempts) = (Some(issued.clone()), None, 0);
-                    record.order_at = clock::now() + *lifetime / 3 * 2;
-                    record.ask_at = clock::now() + WINDOW_INTERVAL;
+                    record.order_at = self.store.now() + *lifetime / 3 * 2;
+                    record.ask_at = self.store.now() + WINDOW_INTERVAL;
                 }
                 Err(error) => {
                     record.problem = Some(error.explain(&self.name, &self.directory));

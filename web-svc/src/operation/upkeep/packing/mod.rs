@@ -11,7 +11,7 @@ use jiff::SignedDuration;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
-use triton_api::{UserId, clock, rest::feature::Feature};
+use triton_api::{UserId, rest::feature::Feature};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Change, Expect, JournalError},
@@ -80,11 +80,11 @@ impl Packer {
             if !may_export {
                 return Ok(false);
             }
-            let name = clock::now().strftime("%Y-%m-%dT%H-%M-%SZ-before-packing").to_string();
+            let name = app.now().strftime("%Y-%m-%dT%H-%M-%SZ-before-packing").to_string();
             transfer::export_to_files(app, &app.exports_dir, &name).await?;
             tracing::info!(export = %app.exports_dir.join(name).display(), "exported the metadata before packing it");
         }
-        let record = json!({"v": 1, "since": clock::now()});
+        let record = json!({"v": 1, "since": app.now()});
         app.journal.commit(Change::new().put(RecordKey::packing(), Expect::Anything, &record)?).await?;
         Ok(true)
     }
@@ -104,7 +104,7 @@ impl Packer {
 
     async fn pack_positions(&mut self) -> Result<(), ApiError> {
         let wait: SignedDuration = self.app.pack_after * POSITIONS_WAIT_FACTOR;
-        let (mut after, before) = (String::new(), clock::now() - wait);
+        let (mut after, before) = (String::new(), self.app.now() - wait);
         while !self.must_stop()
             && let Some(key) = self.app.store.next_position_to_pack(&after, before).await?
         {

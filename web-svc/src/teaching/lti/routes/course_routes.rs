@@ -32,7 +32,7 @@ use crate::{
 pub(super) async fn show_launch(State(app): State<App>, caller: Identity) -> Result<Json<LaunchInfo>, ApiError> {
     let launch = app.accounts.launch_of(&caller).await?;
     let course = app.store.collection(launch.collection).await?.map(|course| course.value);
-    let taught = course.filter(|course| may_collection(&caller, Action::Manage, course));
+    let taught = course.filter(|course| may_collection(&caller, Action::Manage, course, app.now()));
     let unconfirmed = match &taught {
         Some(course) => picks::unconfirmed(&app, &caller, &launch, course).await?,
         None => Vec::new(),

@@ -3,11 +3,11 @@
 mod column;
 
 use http::StatusCode;
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use triton_accounts::{launches::Refusal, records::UserRecord};
-use triton_api::{UserId, clock, rest::statistics::FINISHED_PERCENT};
+use triton_api::{UserId, rest::statistics::FINISHED_PERCENT};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, decide},
@@ -45,21 +45,22 @@ struct Payload {
 }
 
 /// The message that sends a grade. It replaces the one that still waits.
-pub(crate) fn message(person: UserId, grade: &GradeRecord) -> OutboxRecord {
+pub(crate) fn message(person: UserId, grade: &GradeRecord, now: Timestamp) -> OutboxRecord {
     let key = grade.key(person).to_string();
     let id = blake3::hash(key.as_bytes()).to_hex().chars().take(32).collect();
     let new = OutboxRecord::new(
         &format!("{RECEIVER_PREFIX}{}", grade.platform),
         json!(Payload { person, grade: key, is_late: false }),
+        now,
     );
     let pause = if grade.percent() < FINISHED_PERCENT { PAUSE } else { SignedDuration::ZERO };
     OutboxRecord { id, not_before: new.created_at + pause, expires_at: new.created_at + TRIED_FOR, ..new }
 }
 
 /// The message for a grade from a backup or an export. Its score has the time of the watching, so that the platform keeps a later one.
-pub(super) fn late_message(person: UserId, grade: &GradeRecord) -> OutboxRecord {
+pub(super) fn late_message(person: UserId, grade: &GradeRecord, now: Timestamp) -> OutboxRecord {
     let payload = json!(Payload { person, grade: grade.key(person).to_string(), is_late: true });
-    OutboxRecord { payload, not_before: clock::now(), ..message(person, grade) }
+    OutboxRecord { payload, not_before: now, ..message(person, grade, now) }
 }
 
 pub(crate) async fn deliver(app: &App, message: &OutboxRecord) -> Result<Attempt, ApiError> {
@@ -93,7 +94,7 @@ pub(crate) async fn deliver(app: &App, message: &OutboxRecord) -> Result<Attempt
             })
             .await?;
         }
-        match column.write(&grade, if is_late { grade.watched_at() } else { clock::now() }).await {
+        match column.write(&grade, if is_late { grade.watched_at() } else { app.now() }).await {
             Ok(()) => {}
             Err(error) if is_late && error.status() == Some(StatusCode::CONFLICT) => return Ok(Outcome::Dropped.into()),
             Err(error) => return Ok(note_failure(app, &user, &grade, &error).await?.into()),

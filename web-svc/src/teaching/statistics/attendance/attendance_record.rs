@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashSet};
 use jiff::{Timestamp, civil::Date};
 use serde::{Deserialize, Serialize};
 use triton_api::{
-    UnknownFields, VideoId, clock,
+    UnknownFields, VideoId,
     rest::statistics::{AttendedVideo, Completion, FINISHED_PERCENT},
 };
 use triton_records::{CollectionRecord, FileNumber, VideoRecord};
@@ -46,11 +46,11 @@ pub(super) struct Edition {
 }
 
 impl AttendanceRecord {
-    pub(super) fn empty(since: Timestamp) -> Self {
+    pub(super) fn empty(since: Timestamp, now: Timestamp) -> Self {
         Self {
             v: 1,
             since,
-            last_date: today(),
+            last_date: today(now),
             parts: BTreeMap::new(),
             finished: BTreeMap::new(),
             versions: BTreeMap::new(),
@@ -58,9 +58,9 @@ impl AttendanceRecord {
         }
     }
 
-    pub(super) fn of_report(since: Timestamp, video: VideoId, file: FileNumber, parts: u64) -> Self {
-        let mut record = Self::empty(since);
-        record.add_parts(Edition { video, number: file.edition }, parts, file.version, None);
+    pub(super) fn of_report(since: Timestamp, video: VideoId, file: FileNumber, parts: u64, now: Timestamp) -> Self {
+        let mut record = Self::empty(since, now);
+        record.add_parts(Edition { video, number: file.edition }, parts, file.version, None, now);
         record
     }
 
@@ -70,13 +70,13 @@ impl AttendanceRecord {
     }
 
     /// Adds later reports. Adding them twice changes nothing.
-    pub(crate) fn add(&mut self, later: &Self) {
+    pub(crate) fn add(&mut self, later: &Self, now: Timestamp) {
         if later.since != self.since {
             self.clone_from(later);
         }
         self.last_date = self.last_date.max(later.last_date);
         for (edition, parts) in &later.parts {
-            self.add_parts(*edition, *parts, later.version(*edition), later.finished.get(edition).copied());
+            self.add_parts(*edition, *parts, later.version(*edition), later.finished.get(edition).copied(), now);
         }
     }
 
@@ -129,7 +129,7 @@ impl AttendanceRecord {
         self.versions.get(&edition).copied().unwrap_or(edition.number)
     }
 
-    fn add_parts(&mut self, edition: Edition, parts: u64, version: u32, finished_second: Option<i64>) {
+    fn add_parts(&mut self, edition: Edition, parts: u64, version: u32, finished_second: Option<i64>, now: Timestamp) {
         if !self.make_room(edition) {
             return;
         }
@@ -142,7 +142,7 @@ impl AttendanceRecord {
             self.versions.insert(edition, version);
         }
         if self.has_finished(edition) {
-            self.finished.insert(edition, finished_second.unwrap_or_else(|| clock::now().as_second()));
+            self.finished.insert(edition, finished_second.unwrap_or_else(|| now.as_second()));
         }
     }
 
@@ -194,7 +194,13 @@ mod tests {
     const ALL_PARTS: u64 = (1 << 50) - 1;
 
     fn report(video: VideoId, version: u32, edition: u32) -> AttendanceRecord {
-        AttendanceRecord::of_report(Timestamp::UNIX_EPOCH, video, FileNumber { version, edition }, ALL_PARTS)
+        AttendanceRecord::of_report(
+            Timestamp::UNIX_EPOCH,
+            video,
+            FileNumber { version, edition },
+            ALL_PARTS,
+            Timestamp::now(),
+        )
     }
 
     #[test]
@@ -208,10 +214,10 @@ mod tests {
         let video = VideoId::generate();
         let mut record = report(video, 1, 1);
         for _ in 1..VIDEOS_MAX {
-            record.add(&report(VideoId::generate(), 1, 1));
+            record.add(&report(VideoId::generate(), 1, 1), Timestamp::now());
         }
-        record.add(&report(video, 2, 2));
-        record.add(&report(video, 1, 1));
+        record.add(&report(video, 2, 2), Timestamp::now());
+        record.add(&report(video, 1, 1), Timestamp::now());
         assert!(record.has_finished(Edition { video, number: 2 }));
         assert!(record.is_within_limits());
     }

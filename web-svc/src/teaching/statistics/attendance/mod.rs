@@ -11,7 +11,7 @@ use std::collections::{HashMap, HashSet};
 use jiff::Timestamp;
 use triton_accounts::Identity;
 use triton_api::{
-    CollectionId, Generation, ProblemType, RecordKind, UserId, VideoId, clock,
+    CollectionId, Generation, ProblemType, RecordKind, UserId, VideoId,
     rest::statistics::{
         AssignedVideo, AttendancePage, AttendanceQuery, Attendee, Completion, FINISHED_PERCENT, MissingPerson,
         PlayReport,
@@ -94,8 +94,8 @@ pub(crate) fn record(
     let played = Played::as_seen(video, report, generation)?;
     app.reports.pending.check_room()?;
     let file = generation.map_or(video.file_number(), |generation| video.file_number_of(generation));
-    let record = AttendanceRecord::of_report(since, video.id, file, parts_of(&played));
-    app.reports.pending.add_attendance(collection, person, record);
+    let record = AttendanceRecord::of_report(since, video.id, file, parts_of(&played), app.now());
+    app.reports.pending.add_attendance(collection, person, record, app.now());
     Ok(())
 }
 
@@ -204,7 +204,7 @@ pub(crate) async fn attendees(
 async fn assigned(app: &App, collection: CollectionId) -> Result<Vec<Lesson>, StoreError> {
     let mut lessons = Vec::new();
     for id in candidates(app, collection).await? {
-        let video = app.store.video(id).await?.filter(|video| is_assigned(&video.value, collection));
+        let video = app.store.video(id).await?.filter(|video| is_assigned(&video.value, collection, app.now()));
         lessons.extend(video.map(|video| Lesson::of(&video.value)));
     }
     Ok(lessons)
@@ -214,7 +214,7 @@ async fn assigned(app: &App, collection: CollectionId) -> Result<Vec<Lesson>, St
 async fn has_scheduled_videos(app: &App, collection: CollectionId) -> Result<bool, StoreError> {
     for id in candidates(app, collection).await? {
         let Some(video) = app.store.video(id).await?.filter(|video| video.value.deleted_at.is_none()) else { continue };
-        if audience::of_viewers(&video.value, collection).is_some_and(|one| !one.times().has_begun(clock::now())) {
+        if audience::of_viewers(&video.value, collection).is_some_and(|one| !one.times().has_begun(app.now())) {
             return Ok(true);
         }
     }
@@ -236,8 +236,8 @@ async fn assigned_among(app: &App, id: CollectionId, videos: &[VideoId]) -> Resu
 }
 
 /// Returns true if the audience of a collection can watch the video, or could until its end.
-fn is_assigned(video: &VideoRecord, collection: CollectionId) -> bool {
-    let has_begun = audience::of_viewers(video, collection).is_some_and(|one| one.times().has_begun(clock::now()));
+fn is_assigned(video: &VideoRecord, collection: CollectionId, now: Timestamp) -> bool {
+    let has_begun = audience::of_viewers(video, collection).is_some_and(|one| one.times().has_begun(now));
     has_begun && video.published.is_some() && video.deleted_at.is_none()
 }
 

@@ -37,8 +37,8 @@ impl<'a> OwnAttendance<'a> {
         let stored = app.store.get::<AttendanceRecord>(&RecordKey::attendance(collection.id, person)).await?;
         let all = stored.map(|stored| stored.value).into_iter().chain(pending);
         let mut current = all.filter(|record| record.belongs_to(collection));
-        let mut record = current.next().unwrap_or_else(|| AttendanceRecord::empty(since));
-        current.for_each(|later| record.add(&later));
+        let mut record = current.next().unwrap_or_else(|| AttendanceRecord::empty(since, app.now()));
+        current.for_each(|later| record.add(&later, app.now()));
         Ok(Some(Self { app, caller, collection, record }))
     }
 

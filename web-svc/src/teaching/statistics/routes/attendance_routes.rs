@@ -57,7 +57,7 @@ pub(super) async fn attend(
     report: Result<Json<PlayReport>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
     let person = require_attendee(&caller)?;
-    let collection = recording_collection(&caller, &video.value, &collections, query?.0.collection);
+    let collection = recording_collection(&caller, &video.value, &collections, query?.0.collection, app.now());
     attendance::record(&app, person, &video.value, collection, &report?.0, version?.0.generation)?;
     Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
 }

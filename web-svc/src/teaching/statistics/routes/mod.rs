@@ -56,7 +56,9 @@ async fn attended_videos_of(
     let shown: HashSet<VideoId> = videos.iter().copied().collect();
     for id in app.store.videos_lent_to(collection.id).await?.into_iter().filter(|id| !shown.contains(id)) {
         let video = app.store.video(id).await?.map(|video| video.value);
-        let has_ended = |video: &VideoRecord| video.deleted_at.is_none() && video.has_started() && video.is_withheld();
+        let has_ended = |video: &VideoRecord| {
+            video.deleted_at.is_none() && video.has_started(app.now()) && video.is_withheld(app.now())
+        };
         videos.extend(video.filter(has_ended).map(|video| video.id));
     }
     Ok(videos)

@@ -60,7 +60,7 @@ pub(super) async fn report(
         app.live.audience(video.id).await.viewers().add_report(report.begins_view);
     }
     let reporter = caller.user_id().map_or(Reporter::Network(address.network()), Reporter::Person);
-    app.reports.count(reporter, &video, &report, version?.0.generation).await?;
+    app.reports.count(reporter, &video, &report, version?.0.generation, app.now()).await?;
     // The audit log must not tell who has watched what.
     Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
 }

@@ -65,7 +65,7 @@ pub(super) async fn of_video(
     query: Result<Query<ShowQuery>, ApiError>,
 ) -> Result<Json<OwnShare>, ApiError> {
     require_attendee(&caller)?;
-    let collection = recording_collection(&caller, &video.value, &collections, query?.0.collection);
+    let collection = recording_collection(&caller, &video.value, &collections, query?.0.collection, app.now());
     let own = OwnAttendance::of(&app, &caller, collection.ok_or_else(not_recorded)?).await?.ok_or_else(not_recorded)?;
     Ok(Json(own.share_of(&video.value)))
 }

@@ -6,14 +6,11 @@ mod translated_columns;
 
 use std::{cmp::Reverse, collections::HashSet};
 
-use jiff::tz::TimeZone;
-use triton_api::{
-    clock,
-    rest::{
-        account::{Role, folded_name},
-        mail::is_address,
-        people::{IMPORTED_PEOPLE_MAX, ImportNote, RowProblem},
-    },
+use jiff::{Timestamp, tz::TimeZone};
+use triton_api::rest::{
+    account::{Role, folded_name},
+    mail::is_address,
+    people::{IMPORTED_PEOPLE_MAX, ImportNote, RowProblem},
 };
 use triton_spreadsheet::{Row, cell_text, possible_headers, rows, text_of};
 
@@ -85,7 +82,7 @@ fn display_name_in(row: &Row, columns: &[Column]) -> Option<String> {
 }
 
 /// Reads a file. Returns an error if the problem concerns all rows.
-pub(crate) fn read(file: &[u8]) -> Result<PeopleFile, RowProblem> {
+pub(crate) fn read(file: &[u8], now: Timestamp) -> Result<PeopleFile, RowProblem> {
     let text = text_of(file).ok_or_else(|| Reason::NotCsv.at(1, ""))?;
     let header = find_header(&text).ok_or_else(|| Reason::NoHeader.at(1, ""))?;
     let mut found = PeopleFile { separator: header.separator, ..PeopleFile::default() };
@@ -112,18 +109,18 @@ pub(crate) fn read(file: &[u8]) -> Result<PeopleFile, RowProblem> {
         let reason = if header.row.has_open_quote { Reason::OpenQuote } else { Reason::NoPeople };
         return Err(reason.at(header.row.number, ""));
     }
-    found.add_people(&header, &rows);
+    found.add_people(&header, &rows, now);
     Ok(found)
 }
 
 impl PeopleFile {
-    fn add_people(&mut self, header: &Header, rows: &[Row]) {
+    fn add_people(&mut self, header: &Header, rows: &[Row], now: Timestamp) {
         let has_school_roles = rows
             .iter()
             .any(|row| filled_cell(row, &header.columns, Column::Role).and_then(cell_values::school_role).is_some());
         let mut guessed_roles = HashSet::new();
         for row in rows {
-            if check_shape(header, row).is_ok() && self.leave_out_if_marked(header, row) {
+            if check_shape(header, row).is_ok() && self.leave_out_if_marked(header, row, now) {
                 continue;
             }
             let mut person = person(header, row);
@@ -146,8 +143,8 @@ impl PeopleFile {
     }
 
     /// Returns true if the row is left out.
-    fn leave_out_if_marked(&mut self, header: &Header, row: &Row) -> bool {
-        let today = TimeZone::UTC.to_datetime(clock::now()).date();
+    fn leave_out_if_marked(&mut self, header: &Header, row: &Row, now: Timestamp) -> bool {
+        let today = TimeZone::UTC.to_datetime(now).date();
         let name = filled_cell(row, &header.columns, Column::UserName).unwrap_or("?");
         let cells = header.columns.iter().zip(&header.row.cells).zip(&row.cells);
         let mut unclear = None;

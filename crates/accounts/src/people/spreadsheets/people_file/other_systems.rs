@@ -150,7 +150,7 @@ const FILES: &[(&str, &str, &str, &str, &[usize])] = &[
 #[test]
 fn files_of_other_systems_give_only_their_active_people() {
     for &(system, text, name, groups, left_out) in FILES {
-        let file = read(text.as_bytes()).expect(system);
+        let file = read(text.as_bytes(), jiff::Timestamp::now()).expect(system);
         let [Ok(ida)] = file.rows.as_slice() else { panic!("{system}: {file:?}") };
         let person = (ida.name.as_str(), ida.display_name.as_deref(), ida.role.unwrap_or_default());
         assert_eq!(person, (name, Some("Ida Berg"), Role::Viewer), "{system}");

@@ -3,7 +3,7 @@ use rand::{Rng as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _, se
 use super::*;
 
 fn people(file: &str) -> Vec<(String, Option<String>)> {
-    let rows = read(file.as_bytes()).unwrap().rows.into_iter().map(Result::unwrap);
+    let rows = read(file.as_bytes(), jiff::Timestamp::now()).unwrap().rows.into_iter().map(Result::unwrap);
     rows.map(|row| (row.name, row.display_name)).collect()
 }
 
@@ -45,7 +45,7 @@ fn french_and_spanish_headers_are_read() {
             groups: vec![GroupCell { text: "6A".to_owned(), is_list: false }],
             email: Some("a@s.example".to_owned()),
         };
-        assert_eq!(read(file.as_bytes()).unwrap().rows, [Ok(expected)], "{file}");
+        assert_eq!(read(file.as_bytes(), jiff::Timestamp::now()).unwrap().rows, [Ok(expected)], "{file}");
     }
     assert_eq!(people("Usuario;Estado\nana;Activo\nben;Baja"), [("ana".to_owned(), None)]);
 }
@@ -53,7 +53,7 @@ fn french_and_spanish_headers_are_read() {
 #[test]
 fn translated_headers_keep_the_accounts_that_a_file_gave_before() {
     let file = "Identifiant;E-mail;Nom;Rôle\nana;a@s.example;Ana Ruiz;Soprano";
-    let row = read(file.as_bytes()).unwrap().rows.remove(0).unwrap();
+    let row = read(file.as_bytes(), jiff::Timestamp::now()).unwrap().rows.remove(0).unwrap();
     assert_eq!((row.name.as_str(), row.role), ("a@s.example", None));
     assert_eq!(row.display_name.as_deref(), Some("Ana Ruiz"));
     assert!(row.is_name_optional);
@@ -68,7 +68,7 @@ fn address_is_read_without_changing_the_user_name() {
         ("user,Recovery Email\nida,home@x.example", "ida", None),
         ("user,email\nida,none", "ida", None),
     ] {
-        let row = read(file.as_bytes()).unwrap().rows.remove(0).unwrap();
+        let row = read(file.as_bytes(), jiff::Timestamp::now()).unwrap().rows.remove(0).unwrap();
         assert_eq!((row.name.as_str(), row.email.as_deref()), (name, email), "{file}");
     }
 }
@@ -94,7 +94,8 @@ fn ambiguous_files_are_refused_with_the_row() {
         ("user,group\nanna,7b\n---,---", "not-a-person", 3),
         ("user\nJÃ¼rgen", "damaged-text", 2),
     ] {
-        let rows = read(file.as_bytes()).and_then(|file| file.rows.into_iter().collect::<Result<Vec<_>, _>>());
+        let rows = read(file.as_bytes(), jiff::Timestamp::now())
+            .and_then(|file| file.rows.into_iter().collect::<Result<Vec<_>, _>>());
         let problem = rows.unwrap_err();
         assert_eq!((problem.reason.as_str(), problem.row), (reason, row), "{file}");
     }
@@ -149,14 +150,14 @@ fn every_form_of_a_table_gives_the_same_people() {
         }
         let text = lines.join(["\n", "\r\n", "\r"].choose(rng).unwrap());
         let mut file = encoded(&text, rng);
-        assert_eq!(read(&file).unwrap().rows, expected, "seed {seed}: {text}");
+        assert_eq!(read(&file, jiff::Timestamp::now()).unwrap().rows, expected, "seed {seed}: {text}");
 
         // A damaged file never panics, and never yields a person without a name.
         for _ in 0..3 {
             let index = rng.random_range(0..file.len());
             file[index] = *[b'"', b'\n', b',', 0, 0xff, rng.random()].choose(rng).unwrap();
         }
-        let rows = read(&file).map(|file| file.rows).unwrap_or_default();
+        let rows = read(&file, jiff::Timestamp::now()).map(|file| file.rows).unwrap_or_default();
         assert!(rows.iter().flatten().all(|row| !row.name.is_empty()), "seed {seed}");
     }
 }

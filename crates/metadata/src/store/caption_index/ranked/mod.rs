@@ -93,7 +93,9 @@ impl CaptionIndex {
             // One transaction sees permissions and texts of the same moment. The pool limits the searches at a time.
             let (mut transaction, index) = (index.readers.begin().await?, Arc::clone(&index));
             // Scoring takes too long for the threads that serve players.
-            let task = spawn_blocking(move || Handle::current().block_on(answer(&index, &mut transaction, &request)));
+            let now = self.0.clock.now();
+            let task =
+                spawn_blocking(move || Handle::current().block_on(answer(&index, &mut transaction, &request, now)));
             task.await.map_err(|error| sqlx::Error::Io(error.into()))?
         };
         self.checked(&index, found.await.during("searching")).await
@@ -104,9 +106,10 @@ async fn answer(
     index: &Connections,
     connection: &mut SqliteConnection,
     request: &RankedRequest,
+    now: Timestamp,
 ) -> sqlx::Result<Vec<RankedVideo>> {
     let list = TextList::current(index, connection).await?;
-    let mut scope = Scope::of(request, &list, connection).await?;
+    let mut scope = Scope::of(request, &list, connection, now).await?;
     let mut question = Question::parse(&request.question, &scope.grammars);
     let (mut videos, weights) = Lookup::run(&mut scope, &mut question, &request.question).await?;
     let weight = weights.iter().map(|weight| weight.value).sum();

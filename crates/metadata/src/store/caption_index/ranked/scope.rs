@@ -6,6 +6,7 @@ use std::{
     sync::{Arc, atomic::Ordering},
 };
 
+use jiff::Timestamp;
 use serde::{Deserialize, de::DeserializeOwned};
 use sqlx::{QueryBuilder, Sqlite, SqliteConnection};
 
@@ -117,6 +118,7 @@ impl<'a> Scope<'a> {
         request: &RankedRequest,
         list: &'a TextList,
         connection: &'a mut SqliteConnection,
+        now: Timestamp,
     ) -> sqlx::Result<Self> {
         let mut query = QueryBuilder::new("SELECT json_group_array(v.row_id) FROM videos v WHERE v.state <> ");
         query.push_bind(DELETED);
@@ -125,7 +127,7 @@ impl<'a> Scope<'a> {
                 query.push(format_args!(" AND v.recorded_ms {comparison} ")).push_bind(time.as_millisecond());
             }
         }
-        request.viewer.restrict(&mut query, Candidates::Many);
+        request.viewer.restrict(&mut query, Candidates::Many, now);
         let (mut is_visible, mut mask) = (vec![false; list.numbers.len()], vec![0; list.positions.len()]);
         for number in fetch::<Vec<i64>>(connection, query).await?.iter().filter_map(|row| list.numbers.get(row)) {
             is_visible[*number] = true;

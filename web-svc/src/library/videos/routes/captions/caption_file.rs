@@ -65,19 +65,19 @@ pub(crate) async fn file(
             };
             let webvtt = app.ring.read_all(&blob().await?, STORED_BYTES_MAX).await?;
             let converted = tokio::task::spawn_blocking(move || convert(&String::from_utf8_lossy(&webvtt)));
-            text(&playable, &headers, media_type, converted.await.map_err(ApiError::internal)?)
+            text(&playable, &headers, media_type, converted.await.map_err(ApiError::internal)?, app.now())
         }
         "vtt" => {
             let meta = ContentMeta {
                 media_type: "text/vtt; charset=utf-8",
-                cache_control: playable.cache_control(Freshness::Revalidate),
+                cache_control: playable.cache_control(Freshness::Revalidate, app.now()),
             };
             serve_cached(&app, &playable, &blob().await?, meta, &headers).await
         }
         "m3u8" => {
             let (presentation, published) = presentation(&app, &playable, WhileEarly::Early).await?;
             let playlist = presentation.hls_captions(&language, published.duration_ms).ok_or_else(absent)?;
-            text(&playable, &headers, "application/vnd.apple.mpegurl", playlist)
+            text(&playable, &headers, "application/vnd.apple.mpegurl", playlist, app.now())
         }
         _ => Err(absent()),
     }

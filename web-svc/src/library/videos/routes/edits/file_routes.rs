@@ -128,6 +128,6 @@ pub(super) async fn delete_former(
     Authorized { permit, video, caller, .. }: Authorized<Manage>,
     Path(FormerFile { file }): Path<FormerFile>,
 ) -> Result<Tagged, ApiError> {
-    Permit::of_owner(&caller, &video.value)?;
+    Permit::of_owner(&caller, &video.value, app.now())?;
     tagged(&app, &caller, &lifecycle::apply(&app, &permit, Event::FormerFileDeleted(file)).await?).await
 }
