@@ -9,7 +9,7 @@ use triton_api::{Problem, ProblemType};
 use triton_client::ClientError;
 
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Failure {
+pub enum Failure {
     /// The server or this machine could not complete the operation.
     Failed(String),
     /// An argument turned out to be invalid after parsing.
@@ -23,7 +23,7 @@ pub(crate) enum Failure {
 }
 
 impl Failure {
-    fn code(&self) -> u8 {
+    pub fn code(&self) -> u8 {
         match self {
             Self::OutputClosed => 0,
             Self::Failed(_) => 1,
@@ -107,24 +107,4 @@ fn with_advice(problem: &Problem) -> String {
     };
     let stop = if problem.detail.ends_with(['.', '?']) { "" } else { "." };
     format!("{}{stop} {advice}", problem.detail)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn failure(kind: ProblemType) -> Failure {
-        ClientError::Problem(Box::new(Problem::new(kind, "It is so."))).into()
-    }
-
-    #[test]
-    fn problem_becomes_exit_code_and_advice() {
-        assert_eq!(failure(ProblemType::NotFound), Failure::NotFound("It is so.".to_owned()));
-        assert_eq!(failure(ProblemType::Infeasible), Failure::Failed("It is so.".to_owned()));
-        assert_eq!(failure(ProblemType::Unavailable), Failure::Failed("It is so. Try again in a moment.".to_owned()));
-        let refused = failure(ProblemType::Unauthorized);
-        assert!(matches!(&refused, Failure::Failed(text) if text.contains("`tritonctl logout`")), "{refused:?}");
-        let gone = Failure::from(ClientError::Timeout { url: "http://h".to_owned() });
-        assert_eq!(gone.code(), 4);
-    }
 }

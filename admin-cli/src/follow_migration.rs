@@ -146,7 +146,7 @@ fn show(bar: &ProgressBar, state: &Rebalance) {
 }
 
 /// The state of a rebalance in one line.
-pub(crate) fn line(state: &Rebalance) -> String {
+pub fn line(state: &Rebalance) -> String {
     let mut parts = vec![
         format!("{}/{} partitions", state.partitions_done, state.partitions_total),
         format!("{} of {}", bytes(state.bytes_done), bytes(state.bytes_total)),
@@ -159,37 +159,4 @@ pub(crate) fn line(state: &Rebalance) -> String {
     }
     parts.extend(state.errors.last().map(|error| format!("last error: {error}")));
     parts.join(", ")
-}
-
-#[cfg(test)]
-mod tests {
-    use triton_api::Epoch;
-
-    use super::*;
-
-    fn moving() -> Rebalance {
-        Rebalance {
-            phase: RebalancePhase::Migrating,
-            epoch: Epoch::new(3),
-            partitions_done: 12,
-            partitions_total: 410,
-            bytes_done: 5 << 20,
-            bytes_total: 1 << 30,
-            bytes_per_second: 10 << 20,
-            eta_seconds: Some(102),
-            errors: Vec::new(),
-            staged: Vec::new(),
-            reason: None,
-            aborting: false,
-            full_nodes: Vec::new(),
-            last: None,
-        }
-    }
-
-    #[test]
-    fn line_tells_progress_rate_and_time_left() {
-        assert_eq!(line(&moving()), "12/410 partitions, 5.0 MiB of 1.0 GiB, 10 MiB/s, 2 min left");
-        let paused = Rebalance { phase: RebalancePhase::Paused, errors: vec!["n2: disk full".to_owned()], ..moving() };
-        assert_eq!(line(&paused), "12/410 partitions, 5.0 MiB of 1.0 GiB, paused, last error: n2: disk full");
-    }
 }

@@ -1,24 +1,24 @@
 //! `tritonctl`: the operator's command line for TritonTube.
 
-mod args;
-mod backup;
-mod commands;
+pub mod args;
+pub mod backup;
+pub mod commands;
 mod completions;
-mod connection;
-mod failure;
-mod follow_migration;
-mod import;
-mod links;
-mod node_ref;
+pub mod connection;
+pub mod failure;
+pub mod follow_migration;
+pub mod import;
+pub mod links;
+pub mod node_ref;
 mod output;
 mod password_input;
 mod processing;
 mod progress_bar;
-mod quantities;
+pub mod quantities;
 mod retry_budget;
-mod saved_tokens;
-mod table;
-mod upload;
+pub mod saved_tokens;
+pub mod table;
+pub mod upload;
 
 use std::process::ExitCode;
 

@@ -10,14 +10,14 @@ use triton_api::id::ParseIdError;
 pub(crate) use triton_api::byte_size::bytes;
 
 /// `2:05`, `1:02:03`.
-pub(crate) fn clock(duration_ms: u64) -> String {
+pub fn clock(duration_ms: u64) -> String {
     let seconds = duration_ms.saturating_add(500) / 1000;
     let (hours, minutes, seconds) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
     if hours > 0 { format!("{hours}:{minutes:02}:{seconds:02}") } else { format!("{minutes}:{seconds:02}") }
 }
 
 /// `40 s`, `5 min`, `3 h 20 min`.
-pub(crate) fn remaining(seconds: u64) -> String {
+pub fn remaining(seconds: u64) -> String {
     match seconds {
         0..=99 => format!("{seconds} s"),
         100..=5999 => format!("{} min", seconds.div_ceil(60)),
@@ -26,7 +26,7 @@ pub(crate) fn remaining(seconds: u64) -> String {
 }
 
 /// Formats a fraction between 0 and 1, such as `37%`.
-pub(crate) fn percent(fraction: f32) -> String {
+pub fn percent(fraction: f32) -> String {
     format!("{:.0}%", f64::from(fraction) * 100.0)
 }
 
@@ -71,7 +71,7 @@ pub(crate) fn id<T: std::str::FromStr<Err = ParseIdError>>(text: &str) -> Result
 }
 
 /// Parses a number with one of the units m, h and d.
-pub(crate) fn duration(text: &str) -> Result<SignedDuration, String> {
+pub fn duration(text: &str) -> Result<SignedDuration, String> {
     let wrong = || format!("`{text}` is not a time such as 90m, 12h or 30d");
     let unit = text.chars().last().ok_or_else(wrong)?;
     let count: i32 = text.strip_suffix(unit).and_then(|count| count.parse().ok()).ok_or_else(wrong)?;
@@ -85,7 +85,7 @@ pub(crate) fn duration(text: &str) -> Result<SignedDuration, String> {
 }
 
 /// Parses a position in a video, such as `0:12` or `1:02:03`.
-pub(crate) fn position_ms(text: &str) -> Result<u64, String> {
+pub fn position_ms(text: &str) -> Result<u64, String> {
     let seconds = text.split(':').try_fold(0_u64, |sum, part| {
         let part: u64 = part.parse().ok()?;
         sum.checked_mul(60)?.checked_add(part)
@@ -95,7 +95,7 @@ pub(crate) fn position_ms(text: &str) -> Result<u64, String> {
 }
 
 /// Parses a size such as `500G`, or `none`.
-pub(crate) fn size(text: &str) -> Result<Option<u64>, String> {
+pub fn size(text: &str) -> Result<Option<u64>, String> {
     let wrong = || format!("`{text}` is neither a size such as 500M, 20G or 1T, nor `none`");
     if text == "none" {
         return Ok(None);
@@ -105,60 +105,4 @@ pub(crate) fn size(text: &str) -> Result<Option<u64>, String> {
     let count: u64 = text.strip_suffix(unit).and_then(|count| count.parse().ok()).ok_or_else(wrong)?;
     let unit_bytes = 1024_u64 << (10 * exponent);
     count.checked_mul(unit_bytes).map(Some).ok_or_else(wrong)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn bytes_have_two_digits_and_a_unit() {
-        for (count, text) in [
-            (0, "0 B"),
-            (1023, "1023 B"),
-            (1024, "1.0 KiB"),
-            (10_200, "10 KiB"),
-            (1_048_575, "1.0 MiB"),
-            (5_000_000_000, "4.7 GiB"),
-            (u64::MAX, "16 EiB"),
-        ] {
-            assert_eq!(bytes(count), text);
-        }
-    }
-
-    #[test]
-    fn times_have_a_unit() {
-        assert_eq!(duration("90m"), Ok(SignedDuration::from_mins(90)));
-        assert_eq!(duration("30d"), Ok(SignedDuration::from_hours(720)));
-        for bad in ["", "30", "d", "-1d", "0h", "1w", "99999999d", "ä"] {
-            assert!(duration(bad).is_err(), "{bad}");
-        }
-    }
-
-    #[test]
-    fn positions_are_written_like_a_clock() {
-        assert_eq!(
-            (position_ms("0:12"), position_ms("1:02:03"), position_ms("90")),
-            (Ok(12_000), Ok(3_723_000), Ok(90_000))
-        );
-        for bad in ["", "0:", "1m", "-1", "99999999999999999999"] {
-            assert!(position_ms(bad).is_err(), "{bad}");
-        }
-    }
-
-    #[test]
-    fn sizes_have_a_unit() {
-        assert_eq!((size("2K"), size("20G"), size("1t")), (Ok(Some(2048)), Ok(Some(20 << 30)), Ok(Some(1 << 40))));
-        assert_eq!(size("none"), Ok(None));
-        for bad in ["", "20", "G", "20X", "99999999999999T"] {
-            assert!(size(bad).is_err(), "{bad}");
-        }
-    }
-
-    #[test]
-    fn durations_read_like_a_clock_or_like_words() {
-        assert_eq!([clock(0), clock(5_501), clock(3_723_400)], ["0:00", "0:06", "1:02:03"]);
-        assert_eq!([remaining(40), remaining(290), remaining(12_000)], ["40 s", "5 min", "3 h 20 min"]);
-        assert_eq!(percent(0.374), "37%");
-    }
 }

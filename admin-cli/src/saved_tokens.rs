@@ -11,7 +11,7 @@ use tempfile::NamedTempFile;
 
 use crate::failure::Failure;
 
-type Tokens = BTreeMap<String, String>;
+pub type Tokens = BTreeMap<String, String>;
 
 /// The API token for a server: `TRITON_TOKEN`, or the one of the last login.
 pub(crate) fn token(server: &str) -> Result<Option<String>, Failure> {
@@ -37,13 +37,13 @@ pub(crate) fn replace(server: &str, token: Option<&str>) -> Result<Option<String
     Ok(former)
 }
 
-fn path() -> Option<PathBuf> {
+pub fn path() -> Option<PathBuf> {
     let dir = |name| env::var_os(name).filter(|dir| !dir.is_empty()).map(PathBuf::from);
     let config = dir("XDG_CONFIG_HOME").or_else(|| dir("HOME").map(|home| home.join(".config")));
     config.map(|config| config.join("tritontube/tokens.json"))
 }
 
-fn read(path: &Path) -> Result<Tokens, Failure> {
+pub fn read(path: &Path) -> Result<Tokens, Failure> {
     let failed = |error: &dyn std::fmt::Display| Failure::Failed(format!("Cannot read {}: {error}.", path.display()));
     match fs::read(path) {
         Ok(text) => serde_json::from_slice(&text).map_err(|error| failed(&error)),
@@ -53,31 +53,11 @@ fn read(path: &Path) -> Result<Tokens, Failure> {
 }
 
 /// Replaces the file in one step. Temporary files are private from the beginning.
-fn write(path: &Path, tokens: &Tokens) -> io::Result<()> {
+pub fn write(path: &Path, tokens: &Tokens) -> io::Result<()> {
     let dir = path.parent().unwrap_or(Path::new("."));
     fs::create_dir_all(dir)?;
     let mut file = NamedTempFile::new_in(dir)?;
     file.write_all(&serde_json::to_vec_pretty(tokens)?)?;
     file.persist(path)?;
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use std::os::unix::fs::PermissionsExt as _;
-
-    use super::*;
-
-    #[test]
-    fn tokens_are_kept_per_server_in_a_private_file() {
-        let dir = tempfile::tempdir().unwrap();
-        let path = dir.path().join("tritontube/tokens.json");
-        assert_eq!(read(&path).unwrap(), Tokens::new());
-        let tokens = Tokens::from([("http://a".to_owned(), "tt_1".to_owned())]);
-        write(&path, &tokens).unwrap();
-        assert_eq!(read(&path).unwrap(), tokens);
-        assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
-        fs::write(&path, "{").unwrap();
-        assert!(read(&path).is_err());
-    }
 }

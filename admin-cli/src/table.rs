@@ -9,7 +9,7 @@ const BREAKABLE_WIDTH: u16 = 10;
 
 /// A table with these headings. If a heading begins with `>`, its column is aligned to the right. If a heading begins
 /// with `~`, long words in its column may break.
-pub(crate) fn with_headings(headings: &[&str]) -> Table {
+pub fn with_headings(headings: &[&str]) -> Table {
     let mut table = Table::new();
     table.load_style(presets::NOTHING).set_content_arrangement(ContentArrangement::Dynamic);
     table.set_header(headings.iter().map(|heading| heading.trim_start_matches(['>', '~'])));
@@ -27,7 +27,7 @@ pub(crate) fn with_headings(headings: &[&str]) -> Table {
 
 /// Adds a row. Replaces control characters, because uploaders choose titles and could otherwise manipulate the
 /// terminal.
-pub(crate) fn add(table: &mut Table, cells: impl IntoIterator<Item = String>) {
+pub fn add(table: &mut Table, cells: impl IntoIterator<Item = String>) {
     table.add_row(cells.into_iter().map(|cell| plain(&cell)));
 }
 
@@ -37,7 +37,7 @@ pub(crate) fn plain(text: &str) -> String {
 }
 
 /// The table as text without trailing spaces, or `when_empty` if it has no rows.
-pub(crate) fn render(table: &Table, when_empty: &str) -> String {
+pub fn render(table: &Table, when_empty: &str) -> String {
     if table.row_count() == 0 {
         return when_empty.to_owned();
     }
@@ -63,7 +63,7 @@ fn longest_word(table: &Table, column: usize) -> u16 {
 }
 
 /// Formats pairs of a name and a value, one per line.
-pub(crate) fn fields(pairs: &[(&str, String)]) -> String {
+pub fn fields(pairs: &[(&str, String)]) -> String {
     let width = pairs.iter().map(|(name, _)| name.len()).max().unwrap_or(0);
     let lines: Vec<String> = pairs
         .iter()
@@ -82,46 +82,4 @@ pub(crate) fn enum_name(value: &impl serde::Serialize) -> String {
 pub(crate) fn version(version: Option<&str>, commit: Option<&str>) -> String {
     let commit = commit.map(|commit| format!(" ({commit})"));
     format!("{}{}", version.unwrap_or_default(), commit.unwrap_or_default())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn columns_line_up_and_lines_end_without_blanks() {
-        let mut table = with_headings(&["NAME", ">SIZE", "NOTE"]);
-        add(&mut table, ["a".to_owned(), "10".to_owned(), String::new()]);
-        add(&mut table, ["longer".to_owned(), "1".to_owned(), "x".to_owned()]);
-        assert_eq!(render(&table, ""), "NAME    SIZE  NOTE\na         10\nlonger     1  x");
-        assert_eq!(render(&with_headings(&["NAME"]), "None."), "None.");
-    }
-
-    #[test]
-    fn narrow_table_keeps_ids_whole_and_breaks_long_titles() {
-        let mut table = with_headings(&["ID", "~TITLE", "STATE", ">LENGTH", ">SIZE", "QUALITY", "CREATED"]);
-        let id = "AZqxJ2QkcYuS5T3mVb0aXw";
-        let cells = [id, "IMG_20240511_142233", "ready", "2:05", "5.0 MiB", "720p", "2026-11-23 02:30"];
-        add(&mut table, cells.map(str::to_owned));
-        let text = render(table.set_width(80), "");
-        assert!(text.contains(id) && text.contains("2026-11-23"), "{text}");
-        assert!(text.lines().all(|line| line.len() <= 80), "{text}");
-    }
-
-    #[test]
-    fn control_characters_in_titles_are_replaced() {
-        let mut table = with_headings(&["TITLE"]);
-        add(&mut table, ["\u{1b}[2Jgone\nnext".to_owned()]);
-        let text = render(&table, "") + &fields(&[("Title", "\u{1b}]0;x\u{7}".to_owned())]);
-        assert!(!text.contains('\u{1b}') && !text.contains('\u{7}'), "{text:?}");
-        assert!(text.contains("gone\u{fffd}next"), "{text:?}");
-    }
-
-    #[test]
-    fn empty_fields_are_left_out() {
-        assert_eq!(
-            fields(&[("A", "1".to_owned()), ("Long", String::new()), ("B", "2".to_owned())]),
-            "A     1\nB     2"
-        );
-    }
 }

@@ -8,6 +8,7 @@ mod api;
 mod support;
 #[cfg(feature = "system-tests")]
 mod system;
+mod unit;
 
 use std::time::Duration;
 

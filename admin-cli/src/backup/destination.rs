@@ -252,33 +252,13 @@ impl fmt::Display for Destination {
     }
 }
 
-fn seal(content: &impl Serialize) -> serde_json::Result<Vec<u8>> {
+pub fn seal(content: &impl Serialize) -> serde_json::Result<Vec<u8>> {
     let content = serde_json::value::to_raw_value(content)?;
     serde_json::to_vec(&Sealed { blake3: BlobHash::of(content.get().as_bytes()).to_string(), content: &content })
 }
 
-fn unseal<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
+pub fn unseal<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
     let Sealed { blake3, content } = serde_json::from_slice(bytes).ok()?;
     let is_whole = blake3 == BlobHash::of(content.get().as_bytes()).to_string();
     serde_json::from_str(content.get()).ok().filter(|_| is_whole)
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::{Value, json};
-
-    use super::*;
-
-    #[test]
-    fn every_flipped_bit_and_every_cut_of_a_json_file_is_found() {
-        let content = json!({"title": "Übung", "blobs": [1, 20]});
-        let file = seal(&content).unwrap();
-        assert_eq!(unseal::<Value>(&file), Some(content));
-        for bit in 0..8 * file.len() {
-            let mut flipped = file.clone();
-            flipped[bit / 8] ^= 1 << (bit % 8);
-            assert_eq!(unseal::<Value>(&flipped), None, "bit {bit}");
-            assert_eq!(unseal::<Value>(&file[..bit / 8]), None);
-        }
-    }
 }

@@ -2,8 +2,8 @@
 
 mod content;
 mod create;
-mod destination;
-mod encryption;
+pub mod destination;
+pub mod encryption;
 mod lock;
 mod prune;
 mod record_file;

@@ -46,7 +46,7 @@ pub(crate) fn names(people: Option<&SharedWith>) -> String {
 }
 
 /// Says who can watch, and why. Empty if the server does not tell.
-pub(crate) fn who_can_watch(audience: Option<&Audience>) -> String {
+pub fn who_can_watch(audience: Option<&Audience>) -> String {
     let Some(Audience { own, home, lent, editors, withheld, includes_sender, .. }) = audience else {
         return String::new();
     };
@@ -73,27 +73,5 @@ fn viewers(viewers: &Viewers) -> String {
         "guests" => "guests with a link".to_owned(),
         "group" => format!("{GROUP}{name}"),
         _ => name.to_owned(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::{from_value, json};
-
-    use super::*;
-
-    #[test]
-    fn audience_names_every_reason() {
-        let audience = json!({
-            "visibility": "private", "withheld": "draft", "wider_than_home": false, "own": [{"kind": "you"}],
-            "home": [{"kind": "group", "name": "7b"}, {"kind": "guests"}], "editors": [{"kind": "person", "name": "ben"}],
-            "lent": [{"kind": "group", "name": "7c"}],
-        });
-        let audience: Audience = from_value(audience).unwrap();
-        assert_eq!(
-            who_can_watch(Some(&audience)),
-            "withheld (draft), then you; through the collection: group:7b, guests with a link; through loans: group:7c; \
-             editors: ben"
-        );
     }
 }

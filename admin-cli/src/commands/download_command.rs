@@ -114,27 +114,11 @@ async fn copy(
 }
 
 /// `a.mp4`, `a (2).mp4` and so on. Uploaders choose the names, so these cannot be paths or hidden files.
-fn names(suggested: &str) -> impl Iterator<Item = String> + use<> {
+pub fn names(suggested: &str) -> impl Iterator<Item = String> + use<> {
     let name = suggested.replace(|letter: char| letter.is_control() || matches!(letter, '/' | '\\'), "_");
     let name = Some(name.trim_start_matches(['.', '-'])).filter(|name| !name.is_empty()).unwrap_or("video");
     let (stem, extension) = name.split_at(name.rfind('.').filter(|dot| name.len() - dot < 10).unwrap_or(name.len()));
     let (stem, extension) = (stem[..stem.floor_char_boundary(STEM_BYTES_MAX)].to_owned(), extension.to_owned());
     (1..=NAMESAKES_MAX)
         .map(move |n| if n == 1 { format!("{stem}{extension}") } else { format!("{stem} ({n}){extension}") })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn suggested_names_stay_in_the_folder() {
-        assert_eq!(names("Übung 1.2.mp4").take(2).collect::<Vec<_>>(), ["Übung 1.2.mp4", "Übung 1.2 (2).mp4"]);
-        for (suggested, name) in
-            [("../../.profile", "_.._.profile"), (".bashrc", "bashrc"), ("..", "video"), ("/a", "_a")]
-        {
-            assert_eq!(names(suggested).next().unwrap(), name);
-        }
-        assert!(names(&format!("{}.mp4", "🎬".repeat(300))).last().unwrap().len() < 255);
-    }
 }

@@ -2,15 +2,15 @@
 
 mod account_command;
 mod activity_command;
-pub(crate) mod audience_flags;
+pub mod audience_flags;
 mod captions_command;
 pub(crate) mod certificate_command;
 pub(crate) mod cluster_command;
 pub(crate) mod collection;
 pub(crate) mod comment_command;
 mod doctor_command;
-mod download_command;
-mod editing;
+pub mod download_command;
+pub mod editing;
 pub(crate) mod group_command;
 pub(crate) mod job_command;
 pub(crate) mod machine_command;

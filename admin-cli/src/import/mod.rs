@@ -3,14 +3,12 @@
 //! `files` lists what the paths contain, `formats` turns that into a plan, and `transfer` carries the plan out.
 //! `by_table` reads a table, which names its own files.
 
-mod by_table;
-mod files;
-mod formats;
-mod plan;
+pub mod by_table;
+pub mod files;
+pub mod formats;
+pub mod plan;
 mod report;
-#[cfg(test)]
-mod tests;
-mod transfer;
+pub mod transfer;
 
 use std::path::{Path, PathBuf};
 

@@ -17,15 +17,15 @@ use super::files::SourceFile;
 use crate::quantities::{clock, counted};
 
 #[derive(Debug, Default)]
-pub(super) struct Plan {
-    pub(super) videos: Vec<PlannedVideo>,
-    pub(super) playlists: Vec<Playlist>,
-    pub(super) listings: Vec<Listing>,
+pub struct Plan {
+    pub videos: Vec<PlannedVideo>,
+    pub playlists: Vec<Playlist>,
+    pub listings: Vec<Listing>,
 }
 
 /// A video as an export lists it, with or without its file.
 #[derive(Debug)]
-pub(super) struct Listing {
+pub struct Listing {
     /// Empty if it is unknown.
     pub(super) id: String,
     /// The title, or the name of the file without its extension.
@@ -52,25 +52,25 @@ impl Plan {
 }
 
 #[derive(Debug)]
-pub(super) struct PlannedVideo {
-    pub(super) file: SourceFile,
-    pub(super) title: String,
-    pub(super) description: String,
-    pub(super) visibility: Visibility,
+pub struct PlannedVideo {
+    pub file: SourceFile,
+    pub title: String,
+    pub description: String,
+    pub visibility: Visibility,
     /// Without it, the server takes the time from the file or its name.
-    pub(super) recorded_at: Option<Timestamp>,
+    pub recorded_at: Option<Timestamp>,
     /// The year or month, such as `2019` or `2019-07`, if `recorded_at` only stands for that.
-    pub(super) recorded_in: Option<String>,
+    pub recorded_in: Option<String>,
     /// The id of its listing. `None` if no export describes it.
-    pub(super) listed_as: Option<String>,
-    pub(super) tags: Vec<String>,
-    pub(super) captions: Vec<PlannedCaption>,
-    pub(super) downloads_off: bool,
+    pub listed_as: Option<String>,
+    pub tags: Vec<String>,
+    pub captions: Vec<PlannedCaption>,
+    pub downloads_off: bool,
 }
 
 impl PlannedVideo {
     /// A private video that is named after its file.
-    pub(super) fn of(file: SourceFile) -> Self {
+    pub fn of(file: SourceFile) -> Self {
         Self {
             title: file.stem().to_owned(),
             file,
@@ -139,22 +139,22 @@ pub(super) fn cut(text: &mut String, chars_max: usize) -> bool {
 pub(super) const SDH_ENDING: &str = "-x-sdh";
 
 #[derive(Debug)]
-pub(super) struct PlannedCaption {
-    pub(super) file: SourceFile,
-    pub(super) language: Language,
+pub struct PlannedCaption {
+    pub file: SourceFile,
+    pub language: Language,
     pub(super) query: CaptionQuery,
 }
 
 /// A playlist or a folder, which becomes a collection.
 #[derive(Debug, Clone)]
-pub(super) struct Playlist {
+pub struct Playlist {
     /// Identifies it in later runs.
     pub(super) key: String,
-    pub(super) title: String,
+    pub title: String,
     pub(super) description: String,
-    pub(super) visibility: Visibility,
+    pub visibility: Visibility,
     /// Indexes of the plan's videos, in order.
-    pub(super) videos: Vec<usize>,
+    pub videos: Vec<usize>,
 }
 
 impl Playlist {
@@ -166,13 +166,13 @@ impl Playlist {
 /// Everything that an import has not taken as it was.
 #[derive(Debug, Default, Serialize)]
 #[serde(transparent)]
-pub(super) struct Remarks(pub(super) Vec<Remark>);
+pub struct Remarks(pub Vec<Remark>);
 
 #[derive(Debug, Serialize)]
-pub(super) struct Remark {
+pub struct Remark {
     /// A file, or the title of a video or playlist.
-    pub(super) source: String,
-    pub(super) reason: String,
+    pub source: String,
+    pub reason: String,
     /// True if it was refused or has failed, and so fails the command.
     pub(super) is_error: bool,
 }

@@ -3,7 +3,7 @@
 //! Only the server knows the id behind a guest link, and only the arguments name the server. So the first parse
 //! collects the guest links, and a second one inserts their ids.
 
-mod address;
+pub mod address;
 
 use std::{
     any::TypeId,

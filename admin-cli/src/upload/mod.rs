@@ -3,7 +3,7 @@
 mod checkpoint;
 mod chunks;
 mod resumable;
-mod source;
+pub mod source;
 
 use std::{
     io,

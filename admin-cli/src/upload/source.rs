@@ -31,7 +31,7 @@ pub(crate) struct Source {
     pub(crate) open: Arc<Opener>,
 }
 
-pub(super) struct Part {
+pub struct Part {
     pub(super) start: u64,
     pub(super) content: Bytes,
     /// The hash of the file from its beginning to the end of this part.
@@ -84,7 +84,7 @@ impl Source {
     }
 }
 
-fn read_part(file: &mut dyn Read, hasher: &mut blake3::Hasher, len_bytes: u64) -> io::Result<Part> {
+pub fn read_part(file: &mut dyn Read, hasher: &mut blake3::Hasher, len_bytes: u64) -> io::Result<Part> {
     let start = hasher.count();
     let end = len_bytes.min(start + PART_BYTES);
     let mut content = Vec::with_capacity(usize::try_from(end - start).unwrap_or_default());
@@ -104,15 +104,4 @@ pub(super) fn with_progress(mut content: Bytes, bar: ProgressBar) -> impl Stream
         bar.inc(step.len() as u64);
         (!step.is_empty()).then_some(Ok(step))
     }))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn file_that_has_grown_or_shrunk_has_no_last_part() {
-        let is_read = |len_bytes| read_part(&mut &b"abc"[..], &mut blake3::Hasher::new(), len_bytes).is_ok();
-        assert_eq!([2, 3, 4].map(is_read), [false, true, false]);
-    }
 }

@@ -17,6 +17,7 @@ mod search_cli;
 mod slides_cli;
 mod stream_cli;
 mod transcribe_cli;
+mod unit;
 mod uploads_cli;
 
 use std::process::Output;

@@ -44,19 +44,8 @@ impl AudienceArgs {
 }
 
 /// A quarter of the files stays for the database, the storage, and connections beyond the limit.
-fn default_connections(memory_bytes: u64, files_max: Option<u64>) -> usize {
+pub fn default_connections(memory_bytes: u64, files_max: Option<u64>) -> usize {
     let by_memory = (memory_bytes / MEMORY_PER_CONNECTION_BYTES).clamp(8192, 65_536);
     let count = files_max.map_or(by_memory, |files| by_memory.min(files - files / 4));
     usize::try_from(count).unwrap_or(usize::MAX)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn default_follows_the_memory_and_the_open_files() {
-        let machines = [(1 << 29, None), (4 << 30, None), (64 << 30, None), (4 << 30, Some(4096))];
-        assert_eq!(machines.map(|(memory, files)| default_connections(memory, files)), [8192, 32_768, 65_536, 3072]);
-    }
 }

@@ -16,7 +16,7 @@ const MINUTES_MAX: u32 = 715;
 
 /// The flags for live streams.
 #[derive(Debug, Clone, clap::Args)]
-pub(crate) struct LiveArgs {
+pub struct LiveArgs {
     /// Address on which encoders such as OBS send live streams by RTMP, such as `0.0.0.0:1935` [default: off]
     #[arg(long, env = "TRITON_RTMP_LISTEN", value_name = "ADDR", default_value = "", hide_default_value = true,
           value_parser = address)]
@@ -46,7 +46,7 @@ pub(crate) struct LiveArgs {
 
 /// The addresses for encoders.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct RtmpAddresses {
+pub struct RtmpAddresses {
     pub(crate) plain: Option<SocketAddr>,
     pub(crate) encrypted: Option<SocketAddr>,
 }
@@ -69,7 +69,7 @@ impl LiveArgs {
     }
 
     /// The settings of a service that listens on `bound`.
-    pub(crate) fn settings(&self, bound: RtmpAddresses, keeps_frames: bool) -> Settings {
+    pub fn settings(&self, bound: RtmpAddresses, keeps_frames: bool) -> Settings {
         let [mut rtmp, mut rtmps] =
             [bound.plain, bound.encrypted].map(|address| address.as_ref().map(SocketAddr::port));
         let published = self.rtmp_host.as_ref().and_then(|host| host.port);
@@ -98,44 +98,4 @@ fn public_host(text: &str) -> Result<Option<PublicHost>, &'static str> {
     let url = Url::parse(&format!("rtmp://{text}")).ok().filter(|_| !text.contains(['/', '@', '?', '#']));
     let host = url.and_then(|url| Some(PublicHost { name: url.host_str()?.to_owned(), port: url.port() }));
     host.map(Some).ok_or("write only a name or an address, and a port if needed, such as live.example.com:1935")
-}
-
-#[cfg(test)]
-mod tests {
-    use clap::Parser as _;
-
-    use super::*;
-    use crate::config::Config;
-
-    const TLS: &str = "--tls local --public-url https://a.test";
-
-    fn parse(flags: &str) -> Result<Config, clap::Error> {
-        Config::try_parse_from(format!("web-svc {flags}").split_whitespace())
-    }
-
-    fn ports(flags: &str) -> (Option<u16>, Option<u16>, Option<String>) {
-        let config = parse(flags).unwrap();
-        let Ports { rtmp, rtmps, host } = config.live.settings(config.rtmp().unwrap(), false).ports;
-        (rtmp, rtmps, host)
-    }
-
-    #[test]
-    fn ports_open_only_on_request_and_rtmps_needs_a_certificate() {
-        for closed in ["", TLS, "--rtmp-listen=", "--rtmp-listen off", "--rtmp-listen [::]:1935 worker"] {
-            assert_eq!(ports(closed), (None, None, None), "{closed}");
-        }
-        assert_eq!(ports("--rtmp-listen [::]:1935"), (Some(1935), None, None));
-        assert_eq!(ports(&format!("{TLS} --rtmp-listen [::]:1935")), (Some(1935), Some(1936), None));
-        assert_eq!(ports(&format!("{TLS} --rtmps-listen [::]:444")), (None, Some(444), None));
-        assert_eq!(parse("--rtmps-listen [::]:1936").unwrap().rtmp(), Err(TlsArgsError::RtmpsWithoutSource));
-    }
-
-    #[test]
-    fn encoders_may_use_another_name_and_port() {
-        assert_eq!(ports("--rtmp-listen [::]:1 --rtmp-host b.test"), (Some(1), None, Some("b.test".into())));
-        assert_eq!(ports("--rtmp-listen [::]:1 --rtmp-host [::1]:2"), (Some(2), None, Some("[::1]".into())));
-        for bad in ["rtmp://b.test", "b.test/live", "b.test:port", ":1935"] {
-            assert!(parse(&format!("--rtmp-host {bad}")).is_err(), "{bad}");
-        }
-    }
 }

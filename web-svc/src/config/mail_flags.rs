@@ -18,7 +18,7 @@ const MICROSOFT_SCOPE: &str = "https://outlook.office365.com/.default";
 
 /// The mail server.
 #[derive(Debug, Clone, Args)]
-pub(crate) struct MailArgs {
+pub struct MailArgs {
     /// The server that sends mail: `smtps://USER@HOST` for TLS on port 465, `smtp://USER@HOST:587` for STARTTLS, or
     /// `smtp://HOST` for a relay without a password. Add `?tls=required` if that relay must use STARTTLS
     #[arg(
@@ -74,7 +74,7 @@ pub enum MailArgsError {
 }
 
 impl MailArgs {
-    pub(super) fn load(&self, public_url: Option<&PublicUrl>, clock: &Clock) -> Result<Option<Smtp>, MailArgsError> {
+    pub fn load(&self, public_url: Option<&PublicUrl>, clock: &Clock) -> Result<Option<Smtp>, MailArgsError> {
         if self.smtp_url.is_empty() {
             return Ok(None);
         }
@@ -143,7 +143,7 @@ impl MailArgs {
 }
 
 /// People write a name with commas or brackets without the quotes that a mail's header needs.
-fn sender(text: &str) -> Option<Mailbox> {
+pub fn sender(text: &str) -> Option<Mailbox> {
     text.parse().ok().or_else(|| {
         let (name, address) = text.trim().strip_suffix('>')?.rsplit_once('<')?;
         let name = name.trim();
@@ -152,51 +152,4 @@ fn sender(text: &str) -> Option<Mailbox> {
         }
         Some(Mailbox::new((!name.is_empty()).then(|| name.to_owned()), address.trim().parse().ok()?))
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use clap::Parser;
-
-    use super::*;
-
-    #[derive(Parser)]
-    struct Flags {
-        #[command(flatten)]
-        mail: MailArgs,
-    }
-
-    fn refusal(flags: &str) -> String {
-        let flags = Flags::parse_from(format!("web-svc --mail-from a@b.example {flags}").split(' '));
-        flags.mail.load(None, &Clock::default()).err().unwrap().to_string()
-    }
-
-    #[test]
-    fn unusable_urls_are_refused_without_being_repeated() {
-        for url in ["smtp://anna:secret@mail", "smtp://secret@mail", "secret:25", "smtp://mail?tls=secret"] {
-            let error = refusal(&format!("--smtp-url {url}"));
-            assert!(error.starts_with("--smtp-url") && !error.contains("secret"), "{error}");
-        }
-    }
-
-    #[test]
-    fn oauth_needs_all_of_its_flags_and_https() {
-        let flags = "--smtp-url smtp://mail --smtp-oauth-client-id id";
-        assert!(refusal(flags).starts_with("OAuth for mail needs"));
-        assert!(refusal(&format!("{flags} --smtp-oauth-url https://login")).starts_with("OAuth for mail needs"));
-        assert!(refusal(&format!("{flags} --smtp-password-file f --smtp-oauth-url http://login")).contains("https://"));
-    }
-
-    #[test]
-    fn name_of_the_sender_needs_no_quotes() {
-        for (written, name) in [
-            ("Hill School, Videos (no reply)", "Hill School, Videos (no reply)"),
-            ("[Videos] St. Mary's: Süd", "[Videos] St. Mary's: Süd"),
-            ("\"Hill, Videos\"", "Hill, Videos"),
-        ] {
-            let found = sender(&format!("{written} <a@b.example>")).unwrap();
-            assert_eq!((found.name.as_deref(), found.email.domain()), (Some(name), "b.example"));
-        }
-        assert_eq!(sender("Hill, School\r\nBcc: c@d.example <a@b.example>"), None);
-    }
 }

@@ -1,15 +1,15 @@
 //! The configuration: flags and environment variables. They are checked before the service opens anything.
 
-mod audience_flags;
+pub mod audience_flags;
 mod embed_origins;
 mod etcd;
 mod ladder;
 mod live_flags;
-mod log_filter;
-mod mail_flags;
+pub mod log_filter;
+pub mod mail_flags;
 mod s3_flags;
-mod stores;
-mod tls_flags;
+pub mod stores;
+pub mod tls_flags;
 
 use std::{
     net::{Ipv4Addr, SocketAddr},
@@ -94,7 +94,7 @@ pub struct Config {
     #[command(flatten)]
     tls: tls_flags::TlsArgs,
     #[command(flatten)]
-    pub(crate) live: live_flags::LiveArgs,
+    pub live: live_flags::LiveArgs,
     #[command(flatten)]
     mail: mail_flags::MailArgs,
     #[command(flatten)]
@@ -298,7 +298,7 @@ impl Config {
     }
 
     /// The settings for HTTPS, if this process offers it.
-    pub(crate) fn tls(&self) -> Result<Option<TlsSettings>, TlsArgsError> {
+    pub fn tls(&self) -> Result<Option<TlsSettings>, TlsArgsError> {
         if self.role.is_some() { Ok(None) } else { self.tls.settings(self.public_url.as_ref(), self.listen()) }
     }
 
@@ -308,17 +308,17 @@ impl Config {
     }
 
     /// The addresses on which this process receives live streams.
-    pub(crate) fn rtmp(&self) -> Result<RtmpAddresses, TlsArgsError> {
+    pub fn rtmp(&self) -> Result<RtmpAddresses, TlsArgsError> {
         if self.role.is_some() { Ok(RtmpAddresses::default()) } else { self.live.addresses(self.tls()?.is_some()) }
     }
 
     /// The time for which packing waits for older processes.
-    pub(crate) fn pack_after(&self) -> SignedDuration {
+    pub fn pack_after(&self) -> SignedDuration {
         SignedDuration::from_mins(self.pack_after_minutes.map_or(60, i64::from))
     }
 
     /// The time for which finished jobs stay. By default, a daily report sees all of them.
-    pub(crate) fn keep_jobs_for(&self) -> SignedDuration {
+    pub fn keep_jobs_for(&self) -> SignedDuration {
         SignedDuration::from_mins(self.pack_after_minutes.map_or(24 * 60, i64::from))
     }
 
@@ -412,82 +412,9 @@ impl Config {
 /// Divides the machine's cores among jobs. There is one job for every four cores, and an additional one. It uses the
 /// cores while another job waits for data or for the ring, or has work for only one thread. All jobs together get 1.5
 /// threads per core. This is also x264's default, because some threads always wait for a frame.
-fn divide_cores(cores: usize, slots: Option<usize>) -> (usize, u32) {
+pub fn divide_cores(cores: usize, slots: Option<usize>) -> (usize, u32) {
     let default_slots = (cores / 4 + 1).max(cores.min(2));
     let slots = slots.unwrap_or(default_slots);
     let threads = (cores * 3 / 2).div_ceil(slots.max(1)).max(1);
     (slots, u32::try_from(threads).unwrap_or(1))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn another_job_uses_the_cores_while_one_waits() {
-        let shares: Vec<_> = [1, 2, 4, 8, 16].map(|cores| divide_cores(cores, None)).into();
-        assert_eq!(shares, [(1, 1), (2, 2), (2, 3), (3, 4), (5, 5)]);
-        assert_eq!(
-            (divide_cores(2, Some(1)), divide_cores(2, Some(0)), divide_cores(2, Some(4))),
-            ((1, 3), (0, 3), (4, 1))
-        );
-    }
-
-    #[test]
-    fn flags_are_parsed_and_errors_name_the_invalid_flag() {
-        let config = Config::try_parse_from(["web-svc", "--storage", "http://a:1, http://b:2/"]).unwrap();
-        assert!(matches!(config.storage, Storage::Nodes(nodes) if nodes.len() == 2));
-        let worker =
-            Config::try_parse_from(["web-svc", "worker", "--metadata", "etcd://a:1,b:2", "--transcode-slots", "2"]);
-        let worker = worker.unwrap();
-        assert_eq!(
-            (worker.role.clone(), worker.listen().port(), worker.transcode_slots),
-            (Some(Role::Worker), 0, Some(2))
-        );
-        assert!(matches!(worker.metadata(), Metadata::Etcd(_)) && !worker.av1);
-        assert!(Config::try_parse_from(["web-svc", "worker", "--av1"]).unwrap().av1);
-        for bad in [
-            ["--metadata", "etcd://a"],
-            ["--storage", "embeded"],
-            ["--storage", "s3://bucket/a//b"],
-            ["--metadata", "mysql://x"],
-            ["--replicas", "0"],
-            ["--trusted-proxy", "proxy.example"],
-            ["--listen", "8080"],
-            ["--speech-model", "bsae"],
-            ["--embed-origins", "htps://a.example"],
-        ] {
-            let error = Config::try_parse_from(["web-svc"].into_iter().chain(bad)).unwrap_err().to_string();
-            assert!(error.contains(bad[0]), "{error}");
-        }
-    }
-
-    #[test]
-    fn finished_jobs_stay_for_a_day_unless_the_flag_is_given() {
-        for (flag, minutes) in [(None, (60, 1440)), (Some("--pack-after-minutes=60"), (60, 60))] {
-            let config = Config::try_parse_from(["web-svc"].into_iter().chain(flag)).unwrap();
-            assert_eq!((config.pack_after().as_mins(), config.keep_jobs_for().as_mins()), minutes);
-        }
-    }
-
-    #[test]
-    fn public_url_may_be_empty_but_not_invalid() {
-        let parse =
-            |url: &str| Config::try_parse_from(["web-svc", "--public-url", url]).map(|config| config.public_url);
-        assert_eq!(Config::try_parse_from(["web-svc"]).unwrap().public_url, None);
-        assert_eq!(parse("").unwrap(), None);
-        assert_eq!(parse("https://videos.example.com/").unwrap(), "https://videos.example.com".parse().ok());
-        assert!(parse("videos.example.com").unwrap_err().to_string().contains("https://videos.example.com"));
-    }
-
-    #[test]
-    fn embedded_node_gets_the_settings_of_a_separate_one() {
-        let flags = ["--reserve-bytes", "5", "--pull-bytes-per-second", "6", "--scrub-bytes-per-second", "0"];
-        let config = Config::try_parse_from(["web-svc"].into_iter().chain(flags)).unwrap();
-        let node = config.node(None);
-        let rates = (node.pull_bytes_per_second.map(NonZeroU64::get), node.scrub_bytes_per_second);
-        assert_eq!((node.reserve_bytes, rates), (Some(5), (Some(6), Some(0))));
-        assert_eq!((node.cache_bytes, node.listen), (Some(config.node_cache_bytes), config.node_listen));
-        assert_eq!((node.dir, node.listen_flag), (config.data_dir.join("node"), "--node-listen"));
-    }
 }

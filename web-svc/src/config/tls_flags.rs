@@ -64,14 +64,14 @@ pub(crate) enum CertificateSource {
 
 /// The checked flags.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct TlsSettings {
+pub struct TlsSettings {
     pub(crate) source: CertificateSource,
     pub(crate) public_url: PublicUrl,
     /// The name or the address in the certificate, without brackets.
-    pub(crate) name: String,
-    pub(crate) listen: SocketAddr,
+    pub name: String,
+    pub listen: SocketAddr,
     /// A further address for plain HTTP. Authorities, and people who type only the name, use port 80.
-    pub(crate) plain_listen: Option<SocketAddr>,
+    pub plain_listen: Option<SocketAddr>,
 }
 
 impl TlsArgs {
@@ -106,40 +106,5 @@ impl TlsArgs {
         let plain_listen = adds_port.then(|| SocketAddr::new(listen.ip(), HTTP_PORT));
         let listen = self.tls_listen.unwrap_or_else(|| SocketAddr::new(listen.ip(), port));
         Ok(Some(TlsSettings { source, public_url, name, listen, plain_listen }))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use clap::Parser as _;
-
-    use super::*;
-    use crate::config::Config;
-
-    fn settings(flags: &str) -> Result<Option<TlsSettings>, TlsArgsError> {
-        Config::try_parse_from(format!("web-svc --listen 0.0.0.0:8080 {flags}").split_whitespace()).unwrap().tls()
-    }
-
-    #[test]
-    fn ports_follow_the_public_url_unless_they_are_given() {
-        for (flags, name, listen, plain) in [
-            ("--public-url https://a.test", "a.test", "0.0.0.0:443", Some("0.0.0.0:80")),
-            ("--public-url https://[fd00::1]:8443", "fd00::1", "0.0.0.0:8443", None),
-            ("--public-url https://a.test --tls-listen [::]:443", "a.test", "[::]:443", None),
-        ] {
-            let found = settings(&format!("--tls local {flags}")).unwrap().unwrap();
-            let plain = plain.map(|plain| plain.parse().unwrap());
-            assert_eq!((found.name.as_str(), found.listen, found.plain_listen), (name, listen.parse().unwrap(), plain));
-        }
-    }
-
-    #[test]
-    fn https_needs_a_name_and_one_source() {
-        assert_eq!(settings("--public-url https://a.test"), Ok(None));
-        assert_eq!(settings("--tls off --tls-listen 0.0.0.0:443"), Ok(None));
-        assert_eq!(settings("--tls acme"), Err(TlsArgsError::NoName));
-        assert_eq!(settings("--tls acme --public-url http://a.test"), Err(TlsArgsError::NoName));
-        assert_eq!(settings("--tls-listen 0.0.0.0:443"), Err(TlsArgsError::NoSource));
-        assert_eq!(settings("--tls local --tls-cert a --tls-key b"), Err(TlsArgsError::TwoSources));
     }
 }

@@ -1,6 +1,6 @@
 //! The layer that brings media in, and processes them.
 
 pub mod jobs;
-pub(crate) mod live;
+pub mod live;
 pub mod speech;
 pub mod uploads;

@@ -1,8 +1,8 @@
 //! The layer that keeps an installation running.
 
-mod backup;
-pub(crate) mod experience;
-pub(crate) mod https;
-pub(crate) mod machines;
-pub(crate) mod transfer;
+pub mod backup;
+pub mod experience;
+pub mod https;
+pub mod machines;
+pub mod transfer;
 pub(crate) mod upkeep;

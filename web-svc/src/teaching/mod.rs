@@ -1,6 +1,6 @@
 //! The layer of classes and courses: comments, attendance, learning platforms, and people who leave.
 
 pub(crate) mod comments;
-pub(crate) mod lti;
+pub mod lti;
 pub(crate) mod people;
-pub(crate) mod statistics;
+pub mod statistics;

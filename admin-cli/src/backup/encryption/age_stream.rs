@@ -23,12 +23,12 @@ const HEADER_BYTES_MIN: u64 = 184;
 const SLACK_BYTES: u64 = 2 * CHUNK_BYTES;
 
 /// The length of the shortest age file with this much content.
-pub(in crate::backup) fn encrypted_bytes_min(content_bytes: u64) -> u64 {
+pub fn encrypted_bytes_min(content_bytes: u64) -> u64 {
     content_bytes.saturating_add(HEADER_BYTES_MIN + TAG_BYTES * content_bytes.div_ceil(CHUNK_BYTES).max(1))
 }
 
 /// Encrypts one piece of a file while the caller fetches the next one.
-pub(in crate::backup) struct Encryption {
+pub struct Encryption {
     /// `None` while the job has it.
     writer: Option<StreamWriter<Sink>>,
     job: Option<JoinHandle<io::Result<StreamWriter<Sink>>>>,
@@ -37,14 +37,14 @@ pub(in crate::backup) struct Encryption {
 }
 
 impl Encryption {
-    pub(in crate::backup) fn new(key: &Key) -> io::Result<Self> {
+    pub fn new(key: &Key) -> io::Result<Self> {
         let ((buffers, spare), (written, output)) = (mpsc::channel(), mpsc::channel());
         let writer = key.writer(Sink { buffer: BytesMut::new(), spare, written })?;
         Ok(Self { writer: Some(writer), job: None, buffers, output })
     }
 
     /// Begins to encrypt more content. Returns the output for the earlier content.
-    pub(in crate::backup) async fn push(&mut self, content: Vec<Bytes>) -> io::Result<Vec<Bytes>> {
+    pub async fn push(&mut self, content: Vec<Bytes>) -> io::Result<Vec<Bytes>> {
         let mut writer = self.idle_writer().await?;
         let output = self.output.try_iter().collect();
         let len_bytes = encrypted_bytes_min(content.iter().map(|piece| piece.len() as u64).sum()) + SLACK_BYTES;
@@ -58,7 +58,7 @@ impl Encryption {
     }
 
     /// Returns the rest of the output. Without it, the file is truncated.
-    pub(in crate::backup) async fn finish(mut self) -> io::Result<Vec<Bytes>> {
+    pub async fn finish(mut self) -> io::Result<Vec<Bytes>> {
         self.idle_writer().await?.finish()?.flush()?;
         Ok(self.output.try_iter().collect())
     }
@@ -97,7 +97,7 @@ impl Write for Sink {
 }
 
 /// Decrypts a file from its beginning. Before each read, the caller feeds it the bytes that it wants.
-pub(in crate::backup) struct Decryption {
+pub struct Decryption {
     /// `None` after damage.
     state: Option<Opening>,
     input: Sender<Bytes>,
@@ -111,26 +111,26 @@ enum Opening {
 }
 
 impl Decryption {
-    pub(in crate::backup) fn new(key: &Key) -> Self {
+    pub fn new(key: &Key) -> Self {
         let (input, pieces) = mpsc::channel();
         let source = Source { piece: Bytes::new(), pieces };
         Self { state: Some(Opening::Closed(Box::new(key.clone()), source)), input, fed_bytes: 0, read_bytes: 0 }
     }
 
     /// The range that a read of this length needs in addition, in a file of `file_bytes`.
-    pub(in crate::backup) fn wanted(&self, len_bytes: u64, file_bytes: u64) -> Range<u64> {
+    pub fn wanted(&self, len_bytes: u64, file_bytes: u64) -> Range<u64> {
         let end = encrypted_bytes_min(self.read_bytes.saturating_add(len_bytes)).saturating_add(SLACK_BYTES);
         self.fed_bytes..end.min(file_bytes)
     }
 
-    pub(in crate::backup) fn feed(&mut self, piece: Bytes) {
+    pub fn feed(&mut self, piece: Bytes) {
         self.fed_bytes += piece.len() as u64;
         // The next read reports the damage that has ended the receiver.
         self.input.send(piece).ok();
     }
 
     /// Returns less than `len_bytes` only at the end of a whole file, and `None` if the file is damaged.
-    pub(in crate::backup) async fn read(&mut self, len_bytes: u64) -> Option<Bytes> {
+    pub async fn read(&mut self, len_bytes: u64) -> Option<Bytes> {
         let state = self.state.take()?;
         let mut content = Vec::with_capacity(usize::try_from(len_bytes.min(self.fed_bytes - self.read_bytes)).ok()?);
         let decrypt = move || {
@@ -160,61 +160,5 @@ impl Read for Source {
             self.piece = self.pieces.try_iter().find(|piece| !piece.is_empty()).unwrap_or_default();
         }
         (&mut self.piece).reader().read(buffer)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const CHUNK: usize = 64 * 1024;
-
-    async fn encrypt(key: &Key, content: &[u8], piece_bytes: usize) -> Vec<u8> {
-        let (mut encryption, mut file) = (Encryption::new(key).unwrap(), Vec::new());
-        for piece in content.chunks(piece_bytes) {
-            file.extend(encryption.push(vec![Bytes::copy_from_slice(piece)]).await.unwrap());
-        }
-        file.extend(encryption.finish().await.unwrap());
-        file.concat()
-    }
-
-    async fn decrypt(key: &Key, file: &[u8], piece_bytes: usize) -> Option<Vec<u8>> {
-        let (mut decryption, mut content) = (Decryption::new(key), Vec::new());
-        loop {
-            let Range { start, end } = decryption.wanted(piece_bytes as u64, file.len() as u64);
-            decryption.feed(Bytes::copy_from_slice(&file[start.try_into().unwrap()..end.try_into().unwrap()]));
-            let piece = decryption.read(piece_bytes as u64).await?;
-            if piece.is_empty() {
-                return Some(content);
-            }
-            content.extend(piece);
-        }
-    }
-
-    #[tokio::test]
-    async fn encrypted_content_returns_however_pieces_and_chunks_meet() {
-        let key = Key::random();
-        for (len_bytes, piece_bytes) in [(0, 1), (3, 1), (CHUNK, CHUNK), (CHUNK + 1, CHUNK), (5 * CHUNK, 40_001)] {
-            let content: Vec<u8> = (0..251).cycle().take(len_bytes).collect();
-            let file = encrypt(&key, &content, piece_bytes).await;
-            assert!(file.len() as u64 >= encrypted_bytes_min(len_bytes as u64));
-            assert!(decrypt(&key, &file, piece_bytes).await == Some(content), "{len_bytes} bytes");
-        }
-    }
-
-    #[tokio::test]
-    async fn encrypted_file_that_is_cut_extended_or_altered_is_damaged() {
-        let key = Key::random();
-        let file = encrypt(&key, &vec![7; 2 * CHUNK], CHUNK).await;
-        for len_bytes in [0, 100, file.len() - CHUNK - 16, file.len() - 1] {
-            assert!(decrypt(&key, &file[..len_bytes], CHUNK).await.is_none(), "{len_bytes} bytes");
-        }
-        assert!(decrypt(&key, &[&file[..], b"\n"].concat(), CHUNK).await.is_none());
-        for place in [0, 50, 1000] {
-            let mut altered = file.clone();
-            altered[place] ^= 1;
-            assert!(decrypt(&key, &altered, CHUNK).await.is_none(), "byte {place}");
-        }
-        assert!(decrypt(&Key::random(), &file, CHUNK).await.is_none());
     }
 }

@@ -28,7 +28,7 @@ const FILE_BYTES_MAX: u64 = 64 * 1024;
 
 /// An age identity.
 #[derive(Clone)]
-pub(in crate::backup) struct Key {
+pub struct Key {
     identity: Identity,
     recipient: Recipient,
     pub(in crate::backup) file: PathBuf,
@@ -36,7 +36,7 @@ pub(in crate::backup) struct Key {
 
 impl Key {
     /// No error contains text from the file.
-    pub(in crate::backup) fn read(file: &Path) -> Result<Self, Failure> {
+    pub fn read(file: &Path) -> Result<Self, Failure> {
         if file.to_string_lossy().to_ascii_uppercase().contains(&format!("{SECRET_PREFIX}1")) {
             let advice = "Save the key in a file, and name that file";
             return Err(Failure::Usage(format!("--key-file needs the name of a file, not the key itself. {advice}.")));
@@ -113,7 +113,7 @@ fn write_new(path: &Path, text: &str) -> io::Result<()> {
 }
 
 /// The error continues the sentence "The key file NAME".
-fn parse(content: &[u8]) -> Result<Identity, &'static str> {
+pub fn parse(content: &[u8]) -> Result<Identity, &'static str> {
     // A byte order mark selects the encoding. Windows PowerShell saves the output of `age-keygen` as UTF-16.
     let text = encoding_rs::UTF_8.decode(content).0.to_ascii_uppercase();
     let lines = text.split(['\r', '\n']).map(str::trim).filter(|line| !line.starts_with('#'));
@@ -144,63 +144,5 @@ fn other_content(upper_case: &str) -> &'static str {
         "has only a public key. Name the file with the line that begins with AGE-SECRET-KEY-1"
     } else {
         "has no line that begins with AGE-SECRET-KEY-1. `tritonctl backup keygen FILE` makes a key"
-    }
-}
-
-#[cfg(test)]
-impl Key {
-    pub(super) fn random() -> Self {
-        let identity = Identity::generate();
-        Self { recipient: identity.to_public(), identity, file: PathBuf::new() }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn pair() -> (String, String) {
-        let identity = Identity::generate();
-        (identity.to_string().expose_secret().to_owned(), identity.to_public().to_string())
-    }
-
-    #[test]
-    fn key_file_is_read_as_editors_and_shells_save_it() {
-        let (secret, public) = pair();
-        let usual = format!("# created: 2026-01-01T00:00:00Z\n# public key: {public}\n{secret}\n");
-        let texts = [
-            usual.clone(),
-            usual.replace('\n', "\r\n"),
-            format!("\u{feff}{secret}"),
-            format!("\n  {} \u{a0}\n\n", secret.to_lowercase()),
-            format!("Public key: {public}\n{usual}{usual}# {}", pair().0),
-        ];
-        let utf16 = format!("\u{feff}{usual}").encode_utf16().flat_map(u16::to_le_bytes).collect();
-        let latin1 = [b"# Schl\xfcssel\n", secret.as_bytes()].concat();
-        for (case, content) in texts.map(String::into_bytes).into_iter().chain([utf16, latin1]).enumerate() {
-            assert_eq!(parse(&content).map(|key| key.to_public().to_string()), Ok(public.clone()), "case {case}");
-        }
-    }
-
-    #[test]
-    fn unusable_key_file_is_refused_with_the_cause() {
-        let (secret, public) = pair();
-        for (content, cause) in [
-            ("\r\n".to_owned(), "is empty"),
-            (format!("{public}\n"), "only a public key"),
-            (format!("# public key: {public}\n"), "only a public key"),
-            ("age-encryption.org/v1\n-> scrypt abc 18\n".to_owned(), "passphrase"),
-            ("-----BEGIN AGE ENCRYPTED FILE-----\nYWdl\n".to_owned(), "passphrase"),
-            (format!("# Recipient: {public}\nAGE-PLUGIN-YUBIKEY-1ABC\n"), "plug-in"),
-            ("ssh-ed25519 AAAA anna@laptop\n".to_owned(), "SSH key"),
-            ("AGE-SECRET-KEY-PQ-1ABC\n".to_owned(), "post-quantum"),
-            (secret[..60].to_owned(), "incomplete or mistyped"),
-            (format!("{secret}\n{}\n", pair().0), "several keys"),
-            (format!("key: {secret}\n"), "other text before"),
-            ("correct horse battery staple\n".to_owned(), "no line that begins"),
-        ] {
-            let refusal = parse(content.as_bytes()).err().unwrap();
-            assert!(refusal.contains(cause), "{cause}: {refusal}");
-        }
     }
 }

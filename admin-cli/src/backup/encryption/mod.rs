@@ -3,9 +3,9 @@
 //! The marker has version 2, so earlier releases refuse the destination. It names the key by a hash, because anybody who
 //! knows the public key can write valid files.
 
-mod age_stream;
+pub mod age_stream;
 mod key_check;
-mod key_file;
+pub mod key_file;
 
 use triton_api::rest::backup::BackupFile;
 

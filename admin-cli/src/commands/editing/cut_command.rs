@@ -9,7 +9,7 @@ use triton_api::{
 use crate::{connection::Session, failure::Failure, quantities};
 
 /// The end of a part that has none. It is after the end of every video.
-const OPEN_END_MS: u64 = 1000 * 3600 * 1000;
+pub const OPEN_END_MS: u64 = 1000 * 3600 * 1000;
 
 #[derive(Debug, Args)]
 pub(crate) struct CutCommand {
@@ -44,7 +44,7 @@ pub(crate) async fn run(session: &Session, CutCommand { id, choice, no_wait }: C
 }
 
 /// The kept parts, written as `--keep` reads them.
-pub(crate) fn describe(cuts: &Cuts) -> String {
+pub fn describe(cuts: &Cuts) -> String {
     let parts = cuts.keep.iter().map(|part| format!("{}-{}", exact_clock(part.start_ms), exact_clock(part.end_ms)));
     parts.chain(cuts.pending.then(|| "(pending)".to_owned())).collect::<Vec<_>>().join(" ")
 }
@@ -58,7 +58,7 @@ fn exact_clock(time_ms: u64) -> String {
 }
 
 /// The server checks the order and the lengths of the parts.
-fn part(text: &str) -> Result<TimeRange, String> {
+pub fn part(text: &str) -> Result<TimeRange, String> {
     let parse = || {
         let (start, end) = text.split_once('-')?;
         let end_ms = if end == "end" { OPEN_END_MS } else { exact_position_ms(end)? };
@@ -73,36 +73,4 @@ fn exact_position_ms(text: &str) -> Option<u64> {
         return None;
     }
     quantities::position_ms(whole).ok()?.checked_add(format!("{fraction:0<3}").parse().ok()?)
-}
-
-#[cfg(test)]
-mod tests {
-    use proptest::{prelude::*, test_runner::RngSeed};
-
-    use super::*;
-
-    #[test]
-    fn parts_have_fractions_and_may_last_until_the_end() {
-        assert_eq!(part("1:00-12:30"), Ok(TimeRange { start_ms: 60_000, end_ms: 750_000 }));
-        assert_eq!(part("0.5-1:02:03.04"), Ok(TimeRange { start_ms: 500, end_ms: 3_723_040 }));
-        assert_eq!(part("7-end"), Ok(TimeRange { start_ms: 7_000, end_ms: OPEN_END_MS }));
-        for bad in ["", "1:00", "-5", "5-", "end-5", "1-2-3", "1.-2", "1.2345-2", "1.+2-3", "0-18446744073709551.999"] {
-            assert!(part(bad).is_err(), "{bad}");
-        }
-    }
-
-    proptest! {
-        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
-
-        #[test]
-        fn shown_parts_can_be_typed_again(start_ms in 0..OPEN_END_MS, end_ms in 0..=OPEN_END_MS) {
-            let range = TimeRange { start_ms, end_ms };
-            prop_assert_eq!(part(&describe(&Cuts { keep: vec![range], pending: false })), Ok(range));
-        }
-
-        #[test]
-        fn any_text_is_a_part_or_named_in_the_error(text in "[0-9:.ä+-]{0,30}") {
-            prop_assert!(part(&text).err().is_none_or(|error| error.contains(&text)));
-        }
-    }
 }

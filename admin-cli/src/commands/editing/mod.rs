@@ -1,6 +1,6 @@
 //! The commands that change the content of a video: `tritonctl video cut`, `replace` and `files`.
 
-pub(super) mod cut_command;
+pub mod cut_command;
 pub(super) mod file_commands;
 
 use triton_api::rest::video::{Video, VideoState};

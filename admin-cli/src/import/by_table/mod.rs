@@ -3,7 +3,7 @@
 pub(super) mod address_list;
 mod date_cells;
 mod sheet;
-pub(super) mod template;
+pub mod template;
 
 use std::{collections::HashMap, path::Path};
 
@@ -28,17 +28,17 @@ use crate::{failure::Failure, table::enum_name};
 const EXTENSIONS: &str = "csv tsv txt xls xlsx ods numbers";
 
 #[derive(Debug)]
-pub(super) struct VideoTable {
+pub struct VideoTable {
     pub(super) separator: u8,
-    pub(super) rows: Vec<PlannedRow>,
+    pub rows: Vec<PlannedRow>,
 }
 
 #[derive(Debug)]
-pub(super) struct PlannedRow {
+pub struct PlannedRow {
     /// The private video to upload.
-    pub(super) video: PlannedVideo,
+    pub video: PlannedVideo,
     /// The cells that the server applies.
-    pub(super) cells: TableRow,
+    pub cells: TableRow,
 }
 
 pub(super) fn is_table(path: &Path) -> bool {
@@ -46,7 +46,7 @@ pub(super) fn is_table(path: &Path) -> bool {
 }
 
 /// Reads a table. A doubtful row is left out with an error, because no later run would correct its video.
-pub(super) fn read(path: &Path, defaults: &Defaults, remarks: &mut Remarks) -> Result<VideoTable, Failure> {
+pub fn read(path: &Path, defaults: &Defaults, remarks: &mut Remarks) -> Result<VideoTable, Failure> {
     let unreadable = |cause: String| Failure::Failed(format!("Cannot read {}: {cause}.", path.display()));
     let path = path.canonicalize().map_err(|error| unreadable(error.to_string()))?;
     let sheet = Sheet::read(&path, remarks).map_err(unreadable)?;

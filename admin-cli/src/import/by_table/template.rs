@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// Never replaces a file, because somebody may have filled it in.
-pub(in crate::import) fn write(path: &Path, plan: &Plan, remarks: &mut Remarks) -> io::Result<()> {
+pub fn write(path: &Path, plan: &Plan, remarks: &mut Remarks) -> io::Result<()> {
     let mut file = File::create_new(path)?;
     let mut folder = path.canonicalize()?;
     folder.pop();

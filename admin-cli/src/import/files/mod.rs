@@ -2,8 +2,8 @@
 
 mod archive;
 mod camera_chapters;
-mod code_page;
-mod duration;
+pub mod code_page;
+pub mod duration;
 mod named_files;
 mod skipped;
 mod walk;
@@ -25,9 +25,9 @@ use self::archive::Archive;
 pub(super) use self::{
     named_files::NamedFiles,
     skipped::{IGNORE_FILES, Skipped},
-    walk::list,
 };
 use crate::quantities::bytes;
+pub use walk::list;
 
 /// Maximum size of a table, a JSON file or a description.
 const TEXT_BYTES_MAX: usize = 64 * 1024 * 1024;
@@ -38,12 +38,12 @@ const VIDEO_EXTENSIONS: &str = "3g2 3gp asf avi divx dv f4v flv m2p m2t m2ts m4v
 const AUDIO_EXTENSIONS: &str = "aac aif aiff amr caf flac m4a m4b mka mp2 mp3 oga ogg opus wav wma";
 
 #[derive(Debug, Clone)]
-pub(super) struct SourceFile {
+pub struct SourceFile {
     /// The absolute path. The path of a file in an archive begins with that of the archive.
     pub(super) path: PathBuf,
     /// The last part of the path, with composed accents.
-    pub(super) name: String,
-    pub(super) len_bytes: u64,
+    pub name: String,
+    pub len_bytes: u64,
     /// The folder or archive in which the search began. `None` for a file that was named on the command line.
     pub(super) root: Option<Arc<Path>>,
     /// The path in the report.
@@ -61,7 +61,7 @@ struct ArchiveEntry {
 }
 
 impl SourceFile {
-    pub(super) fn new(path: PathBuf, len_bytes: u64, root: Option<Arc<Path>>) -> Self {
+    pub fn new(path: PathBuf, len_bytes: u64, root: Option<Arc<Path>>) -> Self {
         let above_root = root.as_deref().and_then(Path::parent).or_else(|| path.parent()).unwrap_or(&path);
         let shown_path = path.strip_prefix(above_root).unwrap_or(&path).display().to_string();
         Self { name: name_of(&path), path, len_bytes, root, shown_path, duration_ms: OnceLock::new(), entry: None }
@@ -138,7 +138,7 @@ impl SourceFile {
     }
 
     /// The content as text: in the encoding of its byte order mark, in UTF-8, or else in Windows-1252.
-    pub(super) fn text(&self) -> io::Result<String> {
+    pub fn text(&self) -> io::Result<String> {
         let content = self.content(TEXT_BYTES_MAX)?;
         let text = match (Encoding::for_bom(&content), str::from_utf8(&content)) {
             (Some((encoding, _)), _) => encoding.decode(&content).0,
@@ -175,7 +175,7 @@ pub(super) fn without_part_number(stem: &str) -> Option<&str> {
 }
 
 /// Resolves a path below `root` without asking the file system. Returns `None` if it leaves the root at any point.
-pub(super) fn resolve_inside(root: &Path, relative: &str) -> Option<PathBuf> {
+pub fn resolve_inside(root: &Path, relative: &str) -> Option<PathBuf> {
     let relative = relative.replace('\\', "/");
     if matches!(relative.as_bytes(), [_, b':', b'/', ..]) || relative.contains('\0') {
         return None;
@@ -193,9 +193,9 @@ pub(super) fn resolve_inside(root: &Path, relative: &str) -> Option<PathBuf> {
 }
 
 /// The limits rely on the sizes that an archive declares, so the content must keep to them.
-struct ExactLength<'a> {
-    content: &'a mut dyn Read,
-    left_bytes: u64,
+pub struct ExactLength<'a> {
+    pub content: &'a mut dyn Read,
+    pub left_bytes: u64,
 }
 
 impl Read for ExactLength<'_> {
@@ -205,40 +205,5 @@ impl Read for ExactLength<'_> {
         let left_bytes = self.left_bytes.checked_sub(count as u64).filter(|_| !ends_early);
         self.left_bytes = left_bytes.ok_or_else(|| io::Error::other("its content differs from its declared size"))?;
         Ok(count)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use proptest::{prelude::*, test_runner::RngSeed};
-
-    use super::*;
-
-    #[test]
-    fn paths_that_leave_the_root_are_refused() {
-        let root = Path::new("/in/a.zip");
-        assert_eq!(resolve_inside(root, "peertube/../files\\a.mp4").unwrap(), root.join("files/a.mp4"));
-        for bad in ["../a.mp4", "x/../../a.zip/a.mp4", "/a.mp4", "..\\a.mp4", "C:\\a.mp4", "a\0.mp4"] {
-            assert_eq!(resolve_inside(root, bad), None, "{bad}");
-        }
-    }
-
-    #[test]
-    fn content_must_have_its_declared_size() {
-        let read = |left_bytes| io::read_to_string(ExactLength { content: &mut &b"abc"[..], left_bytes });
-        assert_eq!(read(3).unwrap(), "abc");
-        assert!(read(2).is_err() && read(4).is_err());
-    }
-
-    proptest! {
-        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
-
-        #[test]
-        fn resolved_path_stays_below_the_root(relative in r"(\.\.|\.|/|\\|a|C:){0,12}") {
-            if let Some(path) = resolve_inside(Path::new("/in/a.zip"), &relative) {
-                prop_assert!(path.starts_with("/in/a.zip"));
-                prop_assert!(path.components().all(|part| part != Component::ParentDir));
-            }
-        }
     }
 }

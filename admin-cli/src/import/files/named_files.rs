@@ -82,7 +82,7 @@ impl NamedFiles {
 
 impl SourceFile {
     /// Returns false if it only stands for a cell whose file is missing.
-    pub(in crate::import) fn exists(&self) -> bool {
+    pub fn exists(&self) -> bool {
         !self.path.as_os_str().is_empty()
     }
 }

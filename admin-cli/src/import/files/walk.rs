@@ -18,7 +18,7 @@ use crate::{failure::Failure, import::plan::Remarks};
 const FILES_MAX: usize = 200_000;
 
 /// All files in natural order: `2.mp4` comes before `10.mp4`.
-pub(in crate::import) fn list(paths: &[PathBuf], remarks: &mut Remarks) -> Result<Vec<SourceFile>, Failure> {
+pub fn list(paths: &[PathBuf], remarks: &mut Remarks) -> Result<Vec<SourceFile>, Failure> {
     let mut walk = Walk { files: Vec::new(), seen: HashSet::new(), remarks };
     for path in paths {
         let unreadable = |error| Failure::Usage(format!("Cannot read {}: {error}.", path.display()));

@@ -124,11 +124,11 @@ fn videos_of<'a>(file: &'a SourceFile, owners: &'a Owners) -> Option<(&'a [usize
 
 /// The meaning of the words between the name of the video and the extension.
 #[derive(Debug, Clone, Default, PartialEq)]
-struct Ending {
-    language: Option<Language>,
+pub struct Ending {
+    pub language: Option<Language>,
     query: CaptionQuery,
     /// True if other captions in the same language are more complete.
-    is_second_choice: bool,
+    pub is_second_choice: bool,
     /// True if an unknown word comes before the language. It may be the rest of another video's title.
     may_be_title: bool,
 }
@@ -143,7 +143,7 @@ impl Ending {
         format!("{language}{SDH_ENDING}").parse().unwrap_or(language)
     }
 
-    fn parse(text: &str) -> Self {
+    pub fn parse(text: &str) -> Self {
         let mut ending = Self::default();
         for word in text.to_lowercase().split(['.', '(', ')', '[', ']']).map(str::trim) {
             let is_neutral = !word.contains(char::is_alphabetic) || NEUTRAL_WORDS.split(' ').any(|known| known == word);
@@ -168,32 +168,4 @@ fn language_of(word: &str) -> Option<Language> {
     let names = LANGUAGE_NAMES.split('|').find(|names| names.split(' ').any(|name| name == word));
     let tag = names.and_then(|names| names.split(' ').next()).unwrap_or(word).replace('_', "-");
     tag.parse().ok().or_else(|| tag.split_once('-').filter(|(code, _)| code.len() == 2)?.0.parse().ok())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn ending_names_the_language_and_the_kind() {
-        for (text, language, is_second_choice) in [
-            ("", None, false),
-            (".transcript", None, false),
-            (".de-DE", Some("de-DE"), false),
-            (".pt_BR", Some("pt-BR"), false),
-            (".hi", Some("hi"), false),
-            (".eng.hi", Some("en"), true),
-            (".en.forced", Some("en"), true),
-            (".en-orig", Some("en"), true),
-            (".German", Some("de"), false),
-            (".Français.default", Some("fr"), false),
-            (".English (SDH)", Some("en"), true),
-            (".en-nP7_2PuUl7oX1", Some("en"), false),
-            (".cc", None, true),
-        ] {
-            let ending = Ending::parse(text);
-            let found = (ending.language.as_ref().map(Language::as_str), ending.is_second_choice);
-            assert_eq!(found, (language, is_second_choice), "{text}");
-        }
-    }
 }

@@ -16,17 +16,17 @@ const TIME_BYTES: usize = 15;
 const PARTIAL_VIEWS: [&str; 4] = ["_avo_", "_as_", "_gallery_", "_gvo_"];
 
 #[derive(Debug, PartialEq)]
-pub(super) struct Meeting<'a> {
+pub struct Meeting<'a> {
     /// The beginning of the name, which all files of the meeting share.
     pub(super) id: &'a str,
     /// The names of Zoom's cloud have none.
     pub(super) subject: Option<&'a str>,
-    pub(super) began_at: Timestamp,
+    pub began_at: Timestamp,
 }
 
 impl<'a> Meeting<'a> {
     /// Reads `GMT20260131-090012_Recording` and `SUBJECT-20260131_090012-Meeting Recording`.
-    pub(super) fn of(stem: &'a str) -> Option<Self> {
+    pub fn of(stem: &'a str) -> Option<Self> {
         let time_at = |start: usize, format| {
             let time = DateTime::strptime(format, stem.get(start..start + TIME_BYTES)?).ok()?;
             let began_at = TimeZone::UTC.to_timestamp(time).ok().filter(|_| (2000..2200).contains(&time.year()))?;
@@ -65,7 +65,7 @@ impl<'a> Meeting<'a> {
         Some(Self { id, subject, began_at: TimeZone::UTC.to_timestamp(time).ok()? })
     }
 
-    pub(super) fn title(&self) -> String {
+    pub fn title(&self) -> String {
         self.subject.map_or_else(|| self.began_at.strftime("Zoom %F %R UTC").to_string(), str::to_owned)
     }
 }
@@ -109,31 +109,4 @@ fn key(file: &SourceFile) -> Option<PathBuf> {
 
 fn is_one_microphone(file: &SourceFile) -> bool {
     file.is_audio() && file.name.starts_with("audio") && file.folder().parent().and_then(Meeting::of_folder).is_some()
-}
-
-#[cfg(test)]
-mod tests {
-    use proptest::{prelude::*, test_runner::RngSeed};
-
-    use super::*;
-
-    #[test]
-    fn other_names_with_a_time_are_no_meetings() {
-        for name in
-            ["VID-20260712-WA0003", "PXL_20260712_141213123", "cam-20260131_090012", "GMT", "a-20261331_090012-b"]
-        {
-            assert_eq!(Meeting::of(name), None, "{name}");
-        }
-    }
-
-    proptest! {
-        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
-
-        #[test]
-        fn teams_subject_is_found_whatever_the_language(subject in ".{1,20}", suffix in "\\PN{0,20}") {
-            let name = format!("{subject}-20260131_090012-{suffix}");
-            let meeting = Meeting::of(&name).unwrap();
-            prop_assert_eq!((meeting.title(), meeting.began_at.to_string()), (subject, "2026-01-31T09:00:12Z".to_owned()));
-        }
-    }
 }

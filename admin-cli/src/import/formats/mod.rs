@@ -1,14 +1,14 @@
 //! Turns files into a plan. Each format takes the files that it knows, and leaves the others to the next one.
 
 mod audience;
-pub(super) mod caption_files;
-pub(super) mod dates;
+pub mod caption_files;
+pub mod dates;
 mod folders;
-mod meetings;
-mod nfo;
+pub mod meetings;
+pub mod nfo;
 mod peertube;
-mod photos;
-mod takeout;
+pub mod photos;
+pub mod takeout;
 mod yt_dlp;
 
 use std::{
@@ -32,12 +32,12 @@ use super::{
 
 /// The values for files that have none of their own.
 #[derive(Debug)]
-pub(super) struct Defaults {
-    pub(super) visibility: Visibility,
-    pub(super) language: Language,
+pub struct Defaults {
+    pub visibility: Visibility,
+    pub language: Language,
 }
 
-pub(super) fn plan(files: Vec<SourceFile>, defaults: &Defaults, remarks: &mut Remarks) -> Plan {
+pub fn plan(files: Vec<SourceFile>, defaults: &Defaults, remarks: &mut Remarks) -> Plan {
     let (mut pool, mut plan) = (Pool::new(files), Plan::default());
     peertube::read(&mut pool, &mut plan, remarks);
     takeout::read(&mut pool, &mut plan, remarks);

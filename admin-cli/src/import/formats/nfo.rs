@@ -6,7 +6,7 @@ use super::dates;
 use crate::import::plan::{PlannedVideo, Remarks};
 
 /// Takes the details from the text of such a file. Returns false if it has none, for example only an address.
-pub(super) fn apply(text: &str, video: &mut PlannedVideo, remarks: &mut Remarks) -> bool {
+pub fn apply(text: &str, video: &mut PlannedVideo, remarks: &mut Remarks) -> bool {
     let fields = fields(text);
     let all = |wanted: &'static str| {
         fields.iter().filter(move |(name, text)| name == wanted && !text.is_empty()).map(|(_, text)| text.clone())
@@ -37,24 +37,5 @@ fn fields(text: &str) -> Vec<(String, String)> {
             Ok(Event::End(_) | Event::Eof) | Err(_) => return fields,
             Ok(_) => {}
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::import::files::SourceFile;
-
-    #[test]
-    fn details_are_read_despite_what_follows_the_xml() {
-        let mut video = PlannedVideo::of(SourceFile::new("/a.mkv".into(), 1, None));
-        assert!(!apply("https://example.com/title/1?a&b", &mut video, &mut Remarks::default()));
-        assert_eq!(video.title, "a");
-        let text = "<?xml version=\"1.0\"?><movie><set><title>Series</title></set><title>Tom &amp; Tim</title>\
-                    <tag>R & B</tag><plot><![CDATA[1 < 2]]></plot><year>1999</year><tag>b</tag></movie>\nhttps://example.com";
-        assert!(apply(text, &mut video, &mut Remarks::default()));
-        assert_eq!((video.title.as_str(), video.description.as_str()), ("Tom & Tim", "1 < 2"));
-        assert_eq!(video.tags, ["R & B", "b"]);
-        assert_eq!(video.recorded_at.unwrap().to_string(), "1999-01-01T12:00:00Z");
     }
 }

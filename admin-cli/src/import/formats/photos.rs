@@ -160,7 +160,7 @@ fn details_in(sidecar: &SourceFile) -> io::Result<Option<Details>> {
 }
 
 /// A simple property, which XMP writes as an element or as an attribute, with any prefix.
-fn xmp_value<'a>(text: &'a str, name: &str) -> Option<&'a str> {
+pub fn xmp_value<'a>(text: &'a str, name: &str) -> Option<&'a str> {
     let name = format!(":{name}");
     text.split(name.as_str()).skip(1).filter(|rest| !rest.starts_with(char::is_alphanumeric)).find_map(|rest| {
         let value = match rest.trim_start().strip_prefix('=') {
@@ -169,22 +169,4 @@ fn xmp_value<'a>(text: &'a str, name: &str) -> Option<&'a str> {
         };
         Some(value.trim()).filter(|value| !value.is_empty())
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use proptest::{prelude::*, test_runner::RngSeed};
-
-    use super::*;
-
-    proptest! {
-        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
-
-        #[test]
-        fn xmp_property_is_an_element_or_an_attribute(value in "[0-9T:+-]{1,25}", gap in "[ \n\t]{0,2}", quote in "['\"]") {
-            let element = format!("<a:RatingPercent>1</a:RatingPercent><a:Rating/>{gap}<b:Rating{gap}>{gap}{value}</b:Rating>");
-            let attribute = format!("<c a:RatingPercent='1' b:Rating{gap}={gap}{quote}{value}{quote}/>");
-            prop_assert_eq!([xmp_value(&element, "Rating"), xmp_value(&attribute, "Rating")], [Some(value.as_str()); 2]);
-        }
-    }
 }

@@ -219,7 +219,7 @@ impl Transfer<'_> {
 }
 
 /// Returns true if everybody who can watch the collection can watch the video anyway.
-fn includes(video: Visibility, collection: Visibility, is_shared: bool) -> bool {
+pub fn includes(video: Visibility, collection: Visibility, is_shared: bool) -> bool {
     video == Visibility::Public || (!is_shared && (video == collection || collection == Visibility::Private))
 }
 
@@ -234,22 +234,4 @@ fn places(entries: &[&Entry], due: &HashSet<VideoId>, members: &HashSet<VideoId>
         places.extend(new.chunks(SELECTION_MAX).map(|ids| NewPlaces { ids: ids.to_vec(), before, lend: false }));
     }
     places
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn home_never_adds_viewers() {
-        use Visibility::{Internal, Private, Public, Unlisted};
-        let all = [Public, Unlisted, Internal, Private];
-        let homes =
-            |video, is_shared| all.into_iter().filter(|home| includes(video, *home, is_shared)).collect::<Vec<_>>();
-        assert_eq!(homes(Public, true), all);
-        assert_eq!(homes(Unlisted, false), [Unlisted, Private]);
-        assert_eq!(homes(Internal, false), [Internal, Private]);
-        assert_eq!(homes(Private, false), [Private]);
-        assert!([Unlisted, Internal, Private].into_iter().all(|video| homes(video, true).is_empty()));
-    }
 }

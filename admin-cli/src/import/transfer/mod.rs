@@ -1,6 +1,6 @@
 //! Carries out a plan. Every step first looks if it is needed, so that a run can be repeated at any point.
 
-mod collections;
+pub mod collections;
 mod history;
 mod scopes;
 mod sending;

@@ -56,14 +56,14 @@ pub(crate) struct Admission {
 }
 
 #[derive(Debug, Default)]
-struct Gate {
-    delay_max: Option<Duration>,
-    mean_delay: Duration,
-    is_busy: bool,
+pub struct Gate {
+    pub delay_max: Option<Duration>,
+    pub mean_delay: Duration,
+    pub is_busy: bool,
     /// The ticks since the last overload. `None` while everybody is admitted.
-    calm_ticks: Option<u32>,
-    admitted_in_tick: u32,
-    refused_at: Option<Timestamp>,
+    pub calm_ticks: Option<u32>,
+    pub admitted_in_tick: u32,
+    pub refused_at: Option<Timestamp>,
 }
 
 impl Admission {
@@ -148,7 +148,7 @@ pub(crate) async fn media_first(State(admission): State<Admission>, request: Req
 }
 
 impl Gate {
-    fn tick(&mut self, delay: Duration, connections: usize) {
+    pub fn tick(&mut self, delay: Duration, connections: usize) {
         let Some(delay_max) = self.delay_max else { return };
         // With this cap, it takes three bad ticks to refuse anybody.
         self.mean_delay = (self.mean_delay * 3 + delay.min(delay_max * 2)) / 4;
@@ -161,39 +161,10 @@ impl Gate {
         self.is_busy = self.calm_ticks.is_some() || (self.mean_delay > BUSY_DELAY && connections >= CROWD_MIN);
     }
 
-    fn admit(&mut self) -> bool {
+    pub fn admit(&mut self) -> bool {
         let Some(calm_ticks) = self.calm_ticks else { return true };
         let is_admitted = self.admitted_in_tick < calm_ticks.saturating_sub(CLOSED_TICKS) / TICKS_PER_FURTHER_ADMISSION;
         self.admitted_in_tick += u32::from(is_admitted);
         is_admitted
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// The number of 1,000 newcomers who are admitted after some slow ticks and some calm ones.
-    fn admitted(slow_ticks: usize, calm_ticks: usize, connections: usize) -> usize {
-        let mut gate = Gate { delay_max: Some(Duration::from_millis(100)), ..Gate::default() };
-        for delay_s in [vec![5; slow_ticks], vec![0; calm_ticks]].concat() {
-            gate.tick(Duration::from_secs(delay_s), connections);
-        }
-        (0..1000).filter(|_| gate.admit()).count()
-    }
-
-    #[test]
-    fn only_a_lasting_delay_refuses_newcomers() {
-        assert_eq!([2, 3].map(|ticks| admitted(ticks, 0, 5000)), [1000, 0]);
-    }
-
-    #[test]
-    fn slow_machine_without_a_crowd_refuses_nobody() {
-        assert_eq!(admitted(100, 0, 20), 1000);
-    }
-
-    #[test]
-    fn admissions_rise_slowly_after_an_overload() {
-        assert_eq!([10, 100, 150].map(|ticks| admitted(3, ticks, 5000)), [0, 22, 1000]);
     }
 }

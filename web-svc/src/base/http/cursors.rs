@@ -4,7 +4,7 @@ use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use triton_http::ApiError;
 
 /// Joins the fields of a position in a list to a cursor.
-pub(crate) fn cursor<const N: usize>(fields: &[String; N]) -> String {
+pub fn cursor<const N: usize>(fields: &[String; N]) -> String {
     URL_SAFE_NO_PAD.encode(fields.join("\n"))
 }
 

@@ -37,11 +37,11 @@ impl IntoResponse for Tagged {
 }
 
 /// The states to which a change applies. Without `If-Match`, it applies to any state.
-pub(crate) struct Precondition(Option<IfMatch>);
+pub struct Precondition(Option<IfMatch>);
 
 impl Precondition {
     /// Returns an error if the change does not apply to this revision.
-    pub(crate) fn check(&self, revision: Revision) -> Result<(), ApiError> {
+    pub fn check(&self, revision: Revision) -> Result<(), ApiError> {
         match &self.0 {
             Some(expected) if !expected.precondition_passes(&tag(revision)) => Err(ApiError::new(
                 ProblemType::PreconditionFailed,
@@ -76,35 +76,6 @@ impl<S: Send + Sync> FromRequestParts<S> for Precondition {
         match TypedHeader::<IfMatch>::from_request_parts(parts, state).await {
             Ok(TypedHeader(expected)) => Ok(Self(Some(expected))),
             Err(_) => Err(ApiError::bad_request("If-Match must be `*` or a list of ETags in quotes.")),
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    async fn check(header: Option<&str>, revision: u64) -> Result<(), ProblemType> {
-        let mut request = http::Request::builder();
-        if let Some(header) = header {
-            request = request.header(http::header::IF_MATCH, header);
-        }
-        let (mut parts, ()) = request.body(()).unwrap().into_parts();
-        let precondition = Precondition::from_request_parts(&mut parts, &()).await.map_err(|error| error.kind())?;
-        precondition.check(Revision::new(revision)).map_err(|error| error.kind())
-    }
-
-    #[tokio::test]
-    async fn change_requires_a_matching_etag() {
-        for good in [None, Some("*"), Some("\"7\""), Some("\"3\", \"7\"")] {
-            assert_eq!(check(good, 7).await, Ok(()), "{good:?}");
-        }
-        // A weak tag only means "equivalent", which is not enough for overwriting something.
-        for other in ["\"6\"", "W/\"7\"", "\"77\", \"0\""] {
-            assert_eq!(check(Some(other), 7).await, Err(ProblemType::PreconditionFailed), "{other}");
-        }
-        for malformed in ["7", "", "\"7"] {
-            assert_eq!(check(Some(malformed), 7).await, Err(ProblemType::PreconditionFailed), "{malformed}");
         }
     }
 }

@@ -7,7 +7,7 @@ use triton_api::UserId;
 /// A limited number of permits. Nobody can have more of them than remain free, so that there are some for others.
 /// Requests without an account count as those of one person.
 #[derive(Debug)]
-pub(crate) struct FairPermits {
+pub struct FairPermits {
     max: usize,
     /// The person of each permit.
     held: Mutex<Vec<Option<UserId>>>,
@@ -15,18 +15,18 @@ pub(crate) struct FairPermits {
 
 /// A permit, which ends when it is dropped.
 #[derive(Debug)]
-pub(crate) struct FairPermit {
+pub struct FairPermit {
     permits: &'static FairPermits,
     person: Option<UserId>,
 }
 
 impl FairPermits {
-    pub(crate) const fn new(max: usize) -> Self {
+    pub const fn new(max: usize) -> Self {
         Self { max, held: Mutex::new(Vec::new()) }
     }
 
     /// Takes a permit. `None` if there is none for this person now.
-    pub(crate) fn try_acquire(&'static self, person: Option<UserId>) -> Option<FairPermit> {
+    pub fn try_acquire(&'static self, person: Option<UserId>) -> Option<FairPermit> {
         let mut held = self.held();
         let own = held.iter().filter(|other| **other == person).count();
         let free = self.max - held.len();
@@ -49,23 +49,5 @@ impl Drop for FairPermit {
         if let Some(place) = held.iter().position(|person| *person == self.person) {
             held.swap_remove(place);
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::iter::from_fn;
-
-    use super::*;
-
-    #[test]
-    fn one_person_leaves_permits_for_others() {
-        static PERMITS: FairPermits = FairPermits::new(8);
-        let [first, second] = [(); 2].map(|()| Some(UserId::generate()));
-        let take_all = |person| from_fn(|| PERMITS.try_acquire(person)).collect::<Vec<_>>();
-        let held = [first, second, None].map(take_all);
-        assert_eq!(held.each_ref().map(Vec::len), [4, 2, 1]);
-        drop(held);
-        assert_eq!(take_all(second).len(), 4);
     }
 }

@@ -66,7 +66,7 @@ pub(super) async fn failed(app: &App, leased: &Leased, error: &WorkError) -> Res
 }
 
 /// The pause after a number of attempts: at most 64 seconds.
-fn pause_after(attempts: u32) -> Duration {
+pub fn pause_after(attempts: u32) -> Duration {
     BACKOFF * 2_u32.pow(attempts.clamp(1, 6) - 1)
 }
 
@@ -143,15 +143,5 @@ fn explain(error: &WorkError) -> (FailureCause, String) {
                           operator to search the log for the cause.";
             (FailureCause::Server, reason.to_owned())
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn pause_doubles_with_each_further_attempt_up_to_a_minute() {
-        assert_eq!([1, 2, 3, 6, u32::MAX].map(|attempts| pause_after(attempts).as_secs()), [2, 4, 8, 64, 64]);
     }
 }

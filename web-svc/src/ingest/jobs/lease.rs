@@ -23,7 +23,7 @@ use super::WorkError;
 use crate::app::App;
 
 /// The duration of a lease without renewal.
-pub(super) const LEASE: Duration = Duration::from_secs(20);
+pub const LEASE: Duration = Duration::from_secs(20);
 /// The time between two renewals.
 const RENEW_EVERY: Duration = Duration::from_secs(4);
 /// Candidates read when a slot is free. Other workers may lease some of them first.

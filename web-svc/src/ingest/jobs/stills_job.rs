@@ -52,7 +52,7 @@ async fn make_poster(app: &App, leased: &Leased, plan: &Plan, source: &Source) -
 
 /// Returns true if the video should be completed without its poster or captions after this error: a retry is pointless,
 /// or one more failure would fail the whole video. Failures do not count while the storage nodes are away.
-pub(super) fn should_skip(error: &PipelineError, source: &Source, failures: u32) -> bool {
+pub fn should_skip(error: &PipelineError, source: &Source, failures: u32) -> bool {
     match error {
         _ if source.is_away() => false,
         PipelineError::Source(_) => true,
@@ -129,23 +129,4 @@ pub(super) async fn put(app: &App, leased: &Leased, file: &'static str, content:
     let key = VideoRecord::still_file(leased.job.video_id, leased.job.generation, file);
     app.ring.put(&key, content).await?;
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use triton_media::{Break, SourceFault};
-
-    use super::*;
-
-    #[test]
-    fn parts_that_cannot_be_made_do_not_fail_the_video() {
-        let source = Source::new("http://127.0.0.1:1/x".parse().unwrap()).unwrap();
-        let last = JobRecord::FAILED_ATTEMPTS_MAX - 1;
-        let transient = PipelineError::Transient { operation: "o".to_owned(), detail: "d".to_owned() };
-        assert!(should_skip(&SourceFault::Undecodable("x".to_owned()).into(), &source, 0));
-        assert!(!should_skip(&transient, &source, 0) && should_skip(&transient, &source, last));
-        assert!(!should_skip(&PipelineError::Cancelled, &source, last));
-        source.set_broken(Break::Away);
-        assert!(!should_skip(&transient, &source, last), "the nodes will return");
-    }
 }

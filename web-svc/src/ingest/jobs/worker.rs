@@ -140,21 +140,6 @@ async fn pause(app: App) -> bool {
 }
 
 /// Jobs are written before their video is queued, and can be leased only after that. So changes of videos count, too.
-fn may_make_job_due(key: &RecordKey) -> bool {
+pub fn may_make_job_due(key: &RecordKey) -> bool {
     matches!(key.kind(), RecordKind::Job | RecordKind::Video)
-}
-
-#[cfg(test)]
-mod tests {
-    use triton_api::{Generation, VideoId};
-
-    use super::*;
-
-    #[test]
-    fn queueing_a_video_wakes_the_worker() {
-        let id = VideoId::generate();
-        assert!(may_make_job_due(&RecordKey::video(id)));
-        assert!(may_make_job_due(&RecordKey::job(id, Generation::new(1), "chunk-00000")));
-        assert!(!may_make_job_due(&RecordKey::plan(id, Generation::new(1))));
-    }
 }

@@ -6,10 +6,10 @@
 //! 3. Any web service finds the newest segment in the storage, and serves its `audience`.
 //! 4. After the `ending`, the `finisher` joins the slices, and the video is encoded like an upload.
 
-mod audience;
+pub mod audience;
 mod captioner;
 mod claim;
-mod encoder;
+pub mod encoder;
 mod ending;
 mod finisher;
 mod http_sender;
@@ -18,7 +18,7 @@ mod refusal;
 mod report;
 pub(crate) mod routes;
 mod rtmp_sender;
-mod run;
+pub mod run;
 mod tape;
 
 use std::{
@@ -68,8 +68,8 @@ const AUDIENCE_IDLE: Duration = Duration::from_secs(60);
 
 /// The limits and the ports for broadcasts.
 #[derive(Debug, Clone)]
-pub(crate) struct Settings {
-    pub(crate) ports: Ports,
+pub struct Settings {
+    pub ports: Ports,
     /// The number of broadcasts that this process receives at once.
     pub(crate) broadcasts_max: usize,
     pub(crate) bitrate_bps_max: u64,
@@ -80,11 +80,11 @@ pub(crate) struct Settings {
 
 /// The place to which encoders send.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Ports {
-    pub(crate) rtmp: Option<u16>,
-    pub(crate) rtmps: Option<u16>,
+pub struct Ports {
+    pub rtmp: Option<u16>,
+    pub rtmps: Option<u16>,
     /// Set if it differs from the host of the page.
-    pub(crate) host: Option<String>,
+    pub host: Option<String>,
 }
 
 /// The broadcasts that this process receives and serves. Cloning is cheap.

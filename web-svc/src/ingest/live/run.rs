@@ -288,7 +288,7 @@ impl Run {
     }
 }
 
-pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     // All values are consistent between any two statements.
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

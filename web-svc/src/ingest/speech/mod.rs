@@ -3,8 +3,8 @@
 mod download;
 mod error;
 mod model_store;
-mod models;
-mod preparer;
+pub mod models;
+pub mod preparer;
 mod program;
 mod published;
 

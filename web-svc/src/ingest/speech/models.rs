@@ -33,7 +33,7 @@ pub struct ModelChoiceError(String);
 
 /// The source of a model.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Model {
+pub enum Model {
     Published(&'static Published),
     Folder(PathBuf),
 }
@@ -67,7 +67,7 @@ impl FromStr for ModelChoice {
 
 impl ModelChoice {
     /// The model for a machine of this size, or `None` if speech recognition is off.
-    pub(super) fn model(&self, processors: usize, memory_bytes: u64) -> Option<Model> {
+    pub fn model(&self, processors: usize, memory_bytes: u64) -> Option<Model> {
         let affords_small = processors >= SMALL_PROCESSORS_MIN && memory_bytes >= SMALL_MEMORY_BYTES_MIN;
         match &self.0 {
             Choice::Off => None,
@@ -79,7 +79,7 @@ impl ModelChoice {
 
 impl Model {
     /// The name for administrators.
-    pub(super) fn name(&self) -> String {
+    pub fn name(&self) -> String {
         match self {
             Self::Published(model) => model.name.to_owned(),
             Self::Folder(folder) => folder.display().to_string(),
@@ -127,29 +127,4 @@ async fn has_parakeet(folder: &Path) -> bool {
     let config = tokio::fs::read(folder.join("config.json")).await.unwrap_or_default();
     let config: serde_json::Value = serde_json::from_slice(&config).unwrap_or_default();
     config["model_type"].as_str().is_some_and(|kind| kind.starts_with("parakeet"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn chosen(text: &str, processors: usize, memory_gib: u64) -> Option<String> {
-        text.parse::<ModelChoice>().unwrap().model(processors, memory_gib << 30).map(|model| model.name())
-    }
-
-    #[test]
-    fn auto_takes_small_only_with_enough_processors_and_memory() {
-        let models = [(8, 8), (7, 64), (32, 4)].map(|(processors, gib)| chosen("auto", processors, gib).unwrap());
-        assert_eq!(models, ["small", "base", "base"]);
-        assert_eq!(chosen("", 2, 2).unwrap(), "base");
-    }
-
-    #[test]
-    fn names_and_folders_apply_on_any_machine() {
-        for text in ["tiny", "base", "small", "parakeet", "./off", "/not/mounted/yet", "src"] {
-            assert_eq!(chosen(text, 1, 1).unwrap(), text);
-        }
-        assert_eq!(chosen("off", 64, 64), None);
-        assert!("medium".parse::<ModelChoice>().unwrap_err().to_string().contains("./medium"));
-    }
 }

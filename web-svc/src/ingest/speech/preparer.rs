@@ -247,29 +247,16 @@ fn status(model: &Model, state: SpeechState) -> SpeechStatus {
 
 /// The growing pause between failures. Becoming ready does not reset it, because the next job may fail in the same way.
 #[derive(Default)]
-struct Backoff {
+pub struct Backoff {
     /// The time of the last failure, and the pause after it.
     last: Option<(Instant, Duration)>,
 }
 
 impl Backoff {
-    fn next_pause(&mut self, now: Instant) -> Duration {
+    pub fn next_pause(&mut self, now: Instant) -> Duration {
         let recent = self.last.filter(|(failed_at, _)| now - *failed_at < 4 * FAILURE_PAUSE_MAX);
         let pause = recent.map_or(FAILURE_PAUSE_MIN, |(_, pause)| (2 * pause).min(FAILURE_PAUSE_MAX));
         self.last = Some((now, pause));
         pause
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn pauses_double_up_to_a_limit_and_begin_again_after_a_good_hour() {
-        let (mut backoff, now) = (Backoff::default(), Instant::now());
-        let seconds: Vec<_> = (0..9).map(|_| backoff.next_pause(now).as_secs()).collect();
-        assert_eq!(seconds, [10, 20, 40, 80, 160, 320, 640, 900, 900]);
-        assert_eq!(backoff.next_pause(now + Duration::from_hours(1)).as_secs(), 10);
     }
 }

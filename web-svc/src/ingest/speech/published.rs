@@ -2,7 +2,7 @@
 
 /// A repository of Hugging Face, at one commit.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Published {
+pub struct Published {
     pub(super) name: &'static str,
     pub(super) repository: &'static str,
     pub(super) commit: &'static str,

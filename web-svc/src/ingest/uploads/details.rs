@@ -33,24 +33,24 @@ pub(super) const NAMES: [&str; 9] = [
 /// The details of a new video.
 #[derive(Debug, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent details")]
-pub(super) struct Details {
-    pub(super) title: Option<Title>,
+pub struct Details {
+    pub title: Option<Title>,
     pub(super) description: Option<String>,
-    pub(super) visibility: Option<Visibility>,
+    pub visibility: Option<Visibility>,
     collection: Option<CollectionId>,
     tags: Vec<String>,
     recorded_at: Option<Timestamp>,
     available_from: Option<Timestamp>,
     available_until: Option<Timestamp>,
     /// True if the video waits for its release.
-    pub(super) is_draft: bool,
+    pub is_draft: bool,
     /// True if its encoding gives way to other uploads.
     pub(super) is_bulk: bool,
     /// The video whose file the upload replaces. All details except `watch_again` are ignored then.
     pub(super) replaces: Option<VideoId>,
     pub(super) watch_again: bool,
     /// True if `collection` or `replaces` was not an id. The sender may have relied on the audience of that target.
-    pub(super) has_unreadable_target: bool,
+    pub has_unreadable_target: bool,
 }
 
 impl Details {

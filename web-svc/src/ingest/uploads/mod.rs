@@ -5,17 +5,17 @@
 //! written before the video becomes `queued`. Refused and interrupted uploads are deleted.
 
 mod begin;
-mod details;
+pub mod details;
 pub(crate) mod expected_files;
 mod finish;
 mod interrupted;
 pub mod multipart;
 mod own_upload;
-mod part_memory;
-mod receive_body;
+pub mod part_memory;
+pub mod receive_body;
 pub(crate) mod replacement;
 mod retry;
-pub(crate) mod routes;
+pub mod routes;
 pub mod tus;
 pub(crate) mod upload_form;
 mod uploader;

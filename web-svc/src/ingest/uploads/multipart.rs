@@ -131,7 +131,7 @@ impl FormField<'_> {
 }
 
 /// Decodes the special characters in a file name.
-fn decoded_name(name: &str) -> String {
+pub fn decoded_name(name: &str) -> String {
     // Browsers and curl escape exactly these three.
     let unescaped = || name.replace("%22", "\"").replace("%0D", "\r").replace("%0A", "\n");
     base64_name(name).or_else(|| percent_encoded_name(name)).unwrap_or_else(unescaped)
@@ -207,25 +207,5 @@ impl Stream for Metered {
             self.meter.outside_bytes.fetch_add(bytes.len(), Relaxed);
         }
         Poll::Ready(chunk)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn file_names_are_decoded_like_their_senders_encode_them() {
-        for (sent, name) in [
-            ("My%20clip.mp4", "My clip.mp4"),
-            ("%C3%9Cbung.mp4", "Übung.mp4"),
-            ("=?utf-8?B?w5xidW5nLm1wNA==?=", "Übung.mp4"),
-            ("my %22best%22 clip.mp4", "my \"best\" clip.mp4"),
-            ("a b%20c.mp4", "a b%20c.mp4"),
-            ("100%.mp4", "100%.mp4"),
-            ("%FF.mp4", "%FF.mp4"),
-        ] {
-            assert_eq!(decoded_name(sent), name);
-        }
     }
 }

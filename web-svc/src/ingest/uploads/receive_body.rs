@@ -23,7 +23,7 @@ pub(super) const SENDER_IDLE_MAX: Duration = Duration::from_secs(25);
 pub(super) const PARTS_IN_FLIGHT: usize = 2;
 
 /// Cuts one original into parts and writes them to the ring.
-pub(super) struct Receiver {
+pub struct Receiver {
     ring: Ring,
     memory: PartMemory,
     id: VideoId,
@@ -36,11 +36,11 @@ pub(super) struct Receiver {
     durable_parts: u64,
     /// A part was not written. Later parts do not count any more, and no further parts are sent.
     has_gap: bool,
-    in_flight: VecDeque<AbortOnDropHandle<Result<(), RingError>>>,
+    pub in_flight: VecDeque<AbortOnDropHandle<Result<(), RingError>>>,
 }
 
 impl Receiver {
-    pub(super) fn new(ring: Ring, memory: PartMemory, id: VideoId) -> Self {
+    pub fn new(ring: Ring, memory: PartMemory, id: VideoId) -> Self {
         Self {
             ring,
             memory,
@@ -59,7 +59,8 @@ impl Receiver {
     /// Continues an original whose first `parts` parts are durable and are followed by the bytes of `tail`. Checks
     /// the beginning of a video unless that was done when it arrived. Call [`Self::acquire_memory`] first, so that the
     /// tail has its memory permit.
-    pub(super) fn resume(self, parts: u64, tail: Bytes, is_video: bool) -> Self {
+    #[must_use]
+    pub fn resume(self, parts: u64, tail: Bytes, is_video: bool) -> Self {
         let received_bytes = parts * PART_BYTES + tail.len() as u64;
         Self {
             // A partial upload is deleted as soon as it is joined with the others.
@@ -74,27 +75,27 @@ impl Receiver {
     }
 
     /// The number of parts begun so far. All of them must be deleted if the upload fails.
-    pub(super) fn parts(&self) -> u64 {
+    pub fn parts(&self) -> u64 {
         self.parts
     }
 
     /// The number of durable parts before the first gap.
-    pub(super) fn durable_parts(&self) -> u64 {
+    pub fn durable_parts(&self) -> u64 {
         self.durable_parts
     }
 
     /// The number of bytes received, including those that do not fill a part yet.
-    pub(super) fn received_bytes(&self) -> u64 {
+    pub fn received_bytes(&self) -> u64 {
         self.received_bytes
     }
 
     /// The bytes after the last complete part, with their memory permit.
-    pub(super) fn into_rest(self) -> (Bytes, Option<PartPermit>) {
+    pub fn into_rest(self) -> (Bytes, Option<PartPermit>) {
         (self.buffer.freeze(), self.permit)
     }
 
     /// Waits for a memory permit for the current part.
-    pub(super) async fn acquire_memory(&mut self) -> Result<(), UploadError> {
+    pub async fn acquire_memory(&mut self) -> Result<(), UploadError> {
         self.acquire_memory_until(Instant::now() + PERMIT_TIMEOUT).await
     }
 
@@ -110,7 +111,7 @@ impl Receiver {
     ///
     /// # Errors
     /// [`UploadError::MemoryReclaimed`] if another upload needs the memory. The bytes are not added then.
-    pub(super) async fn push(&mut self, mut chunk: Bytes) -> Result<(), UploadError> {
+    pub async fn push(&mut self, mut chunk: Bytes) -> Result<(), UploadError> {
         let filled_bytes = self.buffer.len();
         if self.permit.as_mut().is_some_and(|permit| permit.must_release(filled_bytes)) {
             return Err(UploadError::MemoryReclaimed);
@@ -141,7 +142,7 @@ impl Receiver {
     }
 
     /// Writes the remaining bytes as the last, shorter part.
-    pub(super) async fn send_rest(&mut self) -> Result<(), UploadError> {
+    pub async fn send_rest(&mut self) -> Result<(), UploadError> {
         if !self.is_sniffed {
             self.sniff()?;
         }
@@ -152,7 +153,7 @@ impl Receiver {
     ///
     /// # Errors
     /// [`UploadError::MissingPart`] if an earlier part failed and that error was already returned.
-    pub(super) async fn wait_until_durable(&mut self) -> Result<(), UploadError> {
+    pub async fn wait_until_durable(&mut self) -> Result<(), UploadError> {
         while !self.in_flight.is_empty() {
             self.wait_for_part().await?;
         }
@@ -191,7 +192,7 @@ impl Receiver {
     ///
     /// # Cancel safety
     /// May be dropped: the part continues to be written.
-    pub(super) async fn wait_for_part(&mut self) -> Result<(), UploadError> {
+    pub async fn wait_for_part(&mut self) -> Result<(), UploadError> {
         let Some(oldest) = self.in_flight.front_mut() else { return std::future::pending().await };
         let joined = oldest.await;
         self.in_flight.pop_front();
@@ -210,134 +211,4 @@ impl Receiver {
 pub(super) async fn with_idle_timeout<T>(arrival: impl Future<Output = T>) -> Result<T, UploadError> {
     let silent = |_| UploadError::SenderIdle { seconds: SENDER_IDLE_MAX.as_secs() };
     tokio::time::timeout(SENDER_IDLE_MAX, arrival).await.map_err(silent)
-}
-
-#[cfg(test)]
-mod tests {
-    use std::sync::Arc;
-
-    use tokio::sync::watch;
-    use tokio_util::{sync::CancellationToken, task::TaskTracker};
-    use triton_api::{
-        BlobHash,
-        rest::layout::{LayoutNode, LayoutRecord},
-    };
-
-    use super::*;
-    use crate::ingest::uploads::part_memory::PERMIT_TIME_MIN;
-    use triton_client::{Caller, NodeClient};
-    use triton_ring::RingLimits;
-
-    const PART: usize = 8 << 20;
-
-    /// A ring of one node that already has different content under this part's key, so that
-    /// writing exactly this part fails.
-    async fn ring_without(
-        id: VideoId,
-        part: u64,
-        dir: &std::path::Path,
-        stop: &CancellationToken,
-    ) -> (Ring, storage_svc::Running) {
-        let config = storage_svc::Config::new(dir, "127.0.0.1:0".parse().unwrap());
-        let node = storage_svc::serve(config, stop.clone()).await.unwrap();
-        let url: triton_api::NodeUrl = format!("http://{}", node.address()).parse().unwrap();
-        let caller = Caller::untraced(None).unwrap();
-        let client = NodeClient::new(caller.clone(), url.clone());
-        let member = LayoutNode::active(node.id(), url, "default", 100);
-        let layout = LayoutRecord::settled(triton_placement::build::first(vec![member], 1).unwrap());
-        client.put_layout(&layout).await.unwrap();
-        let other = Bytes::from_static(b"other bytes");
-        let key = VideoRecord::original_part(id, part);
-        client.put(&key, BlobHash::of(&other), other, layout.write_epoch()).await.unwrap();
-        let (_, layout) = watch::channel(Arc::new(layout));
-        (Ring::new(caller, layout, RingLimits::default(), TaskTracker::new(), stop.clone()), node)
-    }
-
-    #[tokio::test]
-    async fn parts_after_a_failed_part_do_not_count() {
-        let (dir, stop, id) = (tempfile::tempdir().unwrap(), CancellationToken::new(), VideoId::generate());
-        let _stop_at_the_end = stop.clone().drop_guard();
-        let (ring, _node) = ring_without(id, 1, dir.path(), &stop).await;
-        let mut receiver = Receiver::new(ring.clone(), PartMemory::for_parts(16), id).resume(0, Bytes::new(), false);
-        // The first part is durable. The second, which will fail, and the third are written at the same time.
-        receiver.push(vec![0; PART].into()).await.unwrap();
-        receiver.wait_until_durable().await.unwrap();
-        assert_eq!(receiver.durable_parts(), 1);
-        receiver.push(vec![2; 2 * PART + 5].into()).await.unwrap();
-        assert_eq!(receiver.in_flight.len(), 2);
-        // The third part becomes durable before the result of the second is read.
-        while !receiver.in_flight[1].is_finished() {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-        assert!(ring.head(&VideoRecord::original_part(id, 2)).await.is_ok());
-        let error = receiver.wait_for_part().await.unwrap_err();
-        assert!(matches!(error, UploadError::Ring(RingError::Exists { .. })), "{error}");
-        for _ in 0..2 {
-            assert!(matches!(receiver.wait_until_durable().await, Err(UploadError::MissingPart)));
-            assert!(matches!(receiver.send_rest().await, Err(UploadError::MissingPart)));
-        }
-        assert_eq!((receiver.durable_parts(), receiver.parts()), (1, 3));
-        let rest = VideoRecord::original_part(id, 3);
-        assert!(ring.head(&rest).await.unwrap_err().is_absent(), "bytes were sent after the missing part");
-    }
-
-    /// There is memory for two parts. One upload continues while another one holds one of them.
-    #[tokio::test]
-    async fn uploads_wait_for_memory_and_lose_no_bytes() {
-        let (dir, stop, ids) =
-            (tempfile::tempdir().unwrap(), CancellationToken::new(), [VideoId::generate(), VideoId::generate()]);
-        let _stop_at_the_end = stop.clone().drop_guard();
-        let (ring, _node) = ring_without(VideoId::generate(), 0, dir.path(), &stop).await;
-        let memory = PartMemory::for_parts(2);
-        let [mut slow, mut fast] =
-            ids.map(|id| Receiver::new(ring.clone(), memory.clone(), id).resume(0, Bytes::new(), false));
-        slow.push(Bytes::from_static(b"first bytes")).await.unwrap();
-        for _ in 0..4 {
-            fast.push(vec![1; PART + 1].into()).await.unwrap();
-        }
-        assert_eq!((fast.parts(), memory.available()), (4, 0));
-        fast.push(vec![1; PART - 4].into()).await.unwrap();
-        let received = fast.received_bytes();
-        assert_eq!((received, fast.parts()), (5 * PART as u64, 5));
-        fast.wait_until_durable().await.unwrap();
-        let _last = memory.acquire(Instant::now()).await.unwrap();
-        let waits = tokio::time::timeout(Duration::from_millis(10), fast.push(vec![2; 10].into())).await.is_err();
-        assert!(waits && fast.received_bytes() == received, "bytes without memory must not be received");
-    }
-
-    #[tokio::test]
-    async fn slow_upload_releases_its_memory_and_keeps_its_bytes() {
-        let (dir, stop, id) = (tempfile::tempdir().unwrap(), CancellationToken::new(), VideoId::generate());
-        let _stop_at_the_end = stop.clone().drop_guard();
-        let (ring, _node) = ring_without(VideoId::generate(), 0, dir.path(), &stop).await;
-        let memory = PartMemory::for_parts(1);
-        let mut slow = Receiver::new(ring, memory.clone(), id);
-        slow.push(Bytes::from_static(b"slow")).await.unwrap();
-        tokio::time::pause();
-        tokio::time::advance(PERMIT_TIME_MIN + Duration::from_secs(1)).await;
-        slow.push(Bytes::from_static(b"er")).await.unwrap();
-        let mut waits = std::pin::pin!(memory.acquire(Instant::now() + PERMIT_TIMEOUT));
-        assert!(futures_util::poll!(waits.as_mut()).is_pending());
-        assert!(matches!(slow.push(Bytes::from_static(b" than others")).await, Err(UploadError::MemoryReclaimed)));
-        let (rest, permit) = slow.into_rest();
-        assert_eq!(rest, Bytes::from_static(b"slower"));
-        drop(permit);
-        waits.await.unwrap();
-    }
-
-    #[tokio::test]
-    async fn bytes_after_the_last_part_hold_a_permit_until_they_are_stored() {
-        let (dir, stop, id) = (tempfile::tempdir().unwrap(), CancellationToken::new(), VideoId::generate());
-        let _stop_at_the_end = stop.clone().drop_guard();
-        let (ring, _node) = ring_without(VideoId::generate(), 0, dir.path(), &stop).await;
-        let memory = PartMemory::for_parts(1);
-        let mut receiver = Receiver::new(ring, memory.clone(), id);
-        receiver.acquire_memory().await.unwrap();
-        let mut receiver = receiver.resume(0, Bytes::from_static(b"tail"), false);
-        receiver.push(Bytes::from_static(b" and more")).await.unwrap();
-        let (rest, permit) = receiver.into_rest();
-        assert_eq!((rest, memory.available()), (Bytes::from_static(b"tail and more"), 0));
-        drop(permit);
-        assert_eq!(memory.available(), 1);
-    }
 }

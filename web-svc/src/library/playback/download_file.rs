@@ -16,7 +16,7 @@ use super::{mp4_index::Mp4Index, original};
 
 /// A file of a video.
 #[derive(Debug, Clone)]
-pub(crate) struct DownloadFile {
+pub struct DownloadFile {
     pub(crate) name: String,
     pub(crate) len_bytes: u64,
     /// The id in the keys of its blobs.
@@ -37,7 +37,7 @@ type Blobs = Vec<(BlobKey, Range<u64>)>;
 
 impl DownloadFile {
     /// The uploaded file, with all removed parts.
-    pub(crate) fn original(video: &VideoRecord) -> Self {
+    pub fn original(video: &VideoRecord) -> Self {
         Self {
             name: video.original.file_name.clone(),
             len_bytes: video.original.len_bytes,

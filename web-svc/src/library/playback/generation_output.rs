@@ -159,7 +159,7 @@ impl GenerationOutput {
 }
 
 /// Returns true if the first chunk is done and every audio track has begun.
-fn has_beginning(jobs: impl Iterator<Item = (JobKind, bool)>) -> bool {
+pub fn has_beginning(jobs: impl Iterator<Item = (JobKind, bool)>) -> bool {
     let is_needed = |kind: JobKind| match kind {
         JobKind::Chunk { index } => index == 0,
         JobKind::Audio { .. } => true,
@@ -167,24 +167,4 @@ fn has_beginning(jobs: impl Iterator<Item = (JobKind, bool)>) -> bool {
     };
     let mut needed = jobs.filter(|(kind, _)| is_needed(*kind)).peekable();
     needed.peek().is_some() && needed.all(|(_, has_begun)| has_begun)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn playback_begins_with_the_first_chunk_and_the_start_of_every_audio_track() {
-        let begins = |first, later, audio: &[bool], poster| {
-            let chunks =
-                [first, later].into_iter().zip(0..).map(|(is_ready, index)| (JobKind::Chunk { index }, is_ready));
-            let audio = audio.iter().zip(0..).map(|(is_ready, index)| (JobKind::Audio { index }, *is_ready));
-            has_beginning(chunks.chain(audio).chain([(JobKind::Poster, poster), (JobKind::Finalize, false)]))
-        };
-        assert!(begins(true, false, &[true, true], false));
-        assert!(begins(true, false, &[], false), "a video without audio");
-        assert!(!begins(false, true, &[true], true));
-        assert!(!begins(true, true, &[true, false], true));
-        assert!(!has_beginning(std::iter::empty()), "the jobs are gone");
-    }
 }

@@ -28,7 +28,7 @@ pub(crate) fn read(
 }
 
 /// Divides `range` into requests: the number of a part, and the range inside it.
-fn pieces(mut range: Range<u64>) -> impl Iterator<Item = (u64, Range<u64>)> + Send {
+pub fn pieces(mut range: Range<u64>) -> impl Iterator<Item = (u64, Range<u64>)> + Send {
     let mut piece_bytes = FIRST_PIECE_BYTES;
     std::iter::from_fn(move || {
         let (part, start) = (range.start / PART_BYTES, range.start % PART_BYTES);
@@ -37,31 +37,4 @@ fn pieces(mut range: Range<u64>) -> impl Iterator<Item = (u64, Range<u64>)> + Se
         piece_bytes = (piece_bytes * 2).min(PART_BYTES);
         (len > 0).then_some((part, start..start + len))
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use proptest::prelude::*;
-
-    use super::*;
-
-    #[test]
-    fn pieces_begin_small_and_grow_to_whole_parts() {
-        let sizes_kib: Vec<u64> =
-            pieces(0..3 * PART_BYTES).map(|(_, within)| (within.end - within.start) >> 10).collect();
-        assert_eq!(sizes_kib, [256, 512, 1024, 2048, 4096, 256, 8192, 8192]);
-    }
-
-    proptest! {
-        #[test]
-        fn pieces_cover_the_range_once_in_order(start in 0..3 * PART_BYTES, len in 0..3 * PART_BYTES) {
-            let mut at = start;
-            for (part, within) in pieces(start..start + len) {
-                prop_assert_eq!(part * PART_BYTES + within.start, at);
-                prop_assert!(within.end <= PART_BYTES && within.start < within.end);
-                at = part * PART_BYTES + within.end;
-            }
-            prop_assert_eq!(at, start + len);
-        }
-    }
 }

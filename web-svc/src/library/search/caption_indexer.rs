@@ -29,7 +29,7 @@ use crate::{app::App, library::videos::captions::STORED_BYTES_MAX};
 /// The pause after a change, so that several changes cause only one search for new captions.
 const CHANGE_PAUSE: Duration = Duration::from_millis(250);
 /// The pause before captions that could not be read are tried again.
-const RETRY_PAUSE: Duration = Duration::from_secs(60);
+pub const RETRY_PAUSE: Duration = Duration::from_secs(60);
 /// The number of captions that are indexed at once.
 const BATCH: u32 = 32;
 /// The number of captions that are read at the same time.
@@ -49,15 +49,15 @@ pub(crate) struct CaptionIndexer {
 
 /// Captions that could not be read, and when to try again.
 #[derive(Debug, Default)]
-struct Unreadable(HashMap<BlobKey, Instant>);
+pub struct Unreadable(pub HashMap<BlobKey, Instant>);
 
 impl Unreadable {
-    fn add(&mut self, blob: BlobKey, now: Instant) {
+    pub fn add(&mut self, blob: BlobKey, now: Instant) {
         self.0.insert(blob, now + RETRY_PAUSE);
     }
 
     /// Forgets the captions whose pause is over.
-    fn end_pauses(&mut self, now: Instant) {
+    pub fn end_pauses(&mut self, now: Instant) {
         self.0.retain(|_, retry_at| now < *retry_at);
     }
 }
@@ -170,21 +170,4 @@ fn has_new_videos(changes: &mut Receiver<Changed>) -> bool {
 
 fn is_video(key: &RecordKey) -> bool {
     key.kind() == RecordKind::Video
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn unreadable_captions_are_tried_again_after_a_pause() {
-        let (blob, now): (BlobKey, _) = ("v/x/captions/en-1.vtt".parse().unwrap(), Instant::now());
-        let mut unreadable = Unreadable::default();
-        unreadable.add(blob.clone(), now);
-        // Other captions are indexed meanwhile.
-        for (pauses, is_waiting) in [(0.5, true), (0.9, true), (1.0, false)] {
-            unreadable.end_pauses(now + RETRY_PAUSE.mul_f64(pauses));
-            assert_eq!(unreadable.0.contains_key(&blob), is_waiting, "{pauses}");
-        }
-    }
 }

@@ -1,4 +1,4 @@
 //! Finds what was said in videos.
 
-pub(crate) mod caption_indexer;
-pub(crate) mod routes;
+pub mod caption_indexer;
+pub mod routes;

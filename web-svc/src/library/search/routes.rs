@@ -167,7 +167,7 @@ async fn in_video(
 }
 
 /// Chooses some sentences: first those that contain the text as it was typed, then the earliest ones.
-fn best(sentences: Vec<Sentence>, words: &str, count: usize) -> Vec<Sentence> {
+pub fn best(sentences: Vec<Sentence>, words: &str, count: usize) -> Vec<Sentence> {
     let words = words.trim().to_lowercase();
     let mut ranked: Vec<(bool, usize, Sentence)> = sentences
         .into_iter()
@@ -180,7 +180,7 @@ fn best(sentences: Vec<Sentence>, words: &str, count: usize) -> Vec<Sentence> {
     ranked.into_iter().map(|(_, _, sentence)| sentence).collect()
 }
 
-fn place(cursor: &str) -> Option<FoundPlace> {
+pub fn place(cursor: &str) -> Option<FoundPlace> {
     let [rank, matches, created_ms, id] = fields(cursor)?;
     Some(FoundPlace {
         rank: rank.parse().ok()?,
@@ -188,40 +188,4 @@ fn place(cursor: &str) -> Option<FoundPlace> {
         created_ms: created_ms.parse().ok()?,
         id,
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn sentences_with_the_typed_text_are_preferred() {
-        let sentence = |start_ms: u64, text: &str| Sentence {
-            start_ms,
-            end_ms: start_ms + 1,
-            text: text.to_owned(),
-            language: "en".parse().unwrap(),
-            source: None,
-            picture: None,
-        };
-        let all = vec![
-            sentence(1, "The sea is warm."),
-            sentence(2, "Warm is the sea."),
-            sentence(3, "A sea that is warm."),
-            sentence(4, "Oh, the SEA is cold."),
-        ];
-        let starts = |count| best(all.clone(), " sea is", count).iter().map(|one| one.start_ms).collect::<Vec<_>>();
-        assert_eq!(starts(2), [1, 4]);
-        assert_eq!(starts(3), [1, 2, 4]);
-        assert_eq!(starts(0), [0; 0]);
-    }
-
-    #[test]
-    fn cursor_contains_the_place() {
-        let place_of = |text: [&str; 4]| place(&cursor(&text.map(str::to_owned)));
-        let expected = FoundPlace { rank: 3, matches: 7, created_ms: -3, id: "x".to_owned() };
-        assert_eq!(place_of(["3", "7", "-3", "x"]), Some(expected));
-        assert_eq!(place_of(["1", "many", "0", "x"]), None);
-        assert_eq!(place(&cursor(&["1".to_owned()])), None);
-    }
 }

@@ -3,7 +3,7 @@
 //! They can come from an import, so they are checked again when they are read.
 
 pub(crate) mod logo;
-pub(crate) mod routes;
+pub mod routes;
 mod settings_record;
 pub(crate) mod web_app;
 

@@ -3,7 +3,7 @@
 //! A stream is a template: each broadcast copies its title, owner, audience, collection and guest links into a new video.
 //! A later change of the stream leaves that video alone.
 
-mod keys;
+pub mod keys;
 pub(crate) mod routes;
 
 use triton_accounts::{Action, AuditDetail, Identity, NotedChange, links::check_limit, may_upload_into};

@@ -13,20 +13,20 @@ use triton_records::RecordKey;
 
 /// Cloning is cheap.
 #[derive(Clone, Default)]
-pub(crate) struct Followers(Arc<Mutex<Vec<Weak<Interest>>>>);
+pub struct Followers(Arc<Mutex<Vec<Weak<Interest>>>>);
 
 /// The records that one stream depends on.
-pub(crate) struct Interest {
+pub struct Interest {
     video: String,
     pub(crate) caller: Identity,
     /// The home and the borrowers of the video.
     collections: Mutex<Vec<CollectionId>>,
-    pub(crate) changed: Notify,
+    pub changed: Notify,
 }
 
 impl Followers {
     /// The interest lasts until it is dropped.
-    pub(crate) fn add(&self, video: VideoId, collections: Vec<CollectionId>, caller: Identity) -> Arc<Interest> {
+    pub fn add(&self, video: VideoId, collections: Vec<CollectionId>, caller: Identity) -> Arc<Interest> {
         let collections = Mutex::new(collections);
         let interest = Arc::new(Interest { video: video.to_string(), caller, collections, changed: Notify::new() });
         let mut all = lock(&self.0);
@@ -47,7 +47,7 @@ impl Followers {
         }
     }
 
-    fn wake_for(&self, keys: &[RecordKey]) {
+    pub fn wake_for(&self, keys: &[RecordKey]) {
         // These change all the time, and no event shows them.
         let is_shown = |key: &&RecordKey| {
             !matches!(key.kind(), RecordKind::Position | RecordKind::Statistics | RecordKind::Comment)
@@ -82,30 +82,4 @@ impl Interest {
 
 fn lock<T>(value: &Mutex<T>) -> MutexGuard<'_, T> {
     value.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-#[cfg(test)]
-mod tests {
-    use futures_util::FutureExt as _;
-    use triton_api::UserId;
-
-    use super::*;
-
-    #[test]
-    fn only_its_own_video_and_collections_wake_a_stream() {
-        let followers = Followers::default();
-        let video = VideoId::generate();
-        let home = CollectionId::generate();
-        let interest = followers.add(video, vec![home], Identity::Operator { is_signed: true });
-        for (key, wakes) in [
-            (RecordKey::video(video).into(), true),
-            (RecordKey::collection(home).into(), true),
-            (RecordKey::video(VideoId::generate()).into(), false),
-            (RecordKey::collection(CollectionId::generate()).into(), false),
-            (RecordKey::position(UserId::LOCAL, video), false),
-        ] {
-            followers.wake_for(std::slice::from_ref(&key));
-            assert_eq!(interest.changed.notified().now_or_never().is_some(), wakes, "{key}");
-        }
-    }
 }

@@ -3,14 +3,14 @@
 pub(crate) mod captions;
 pub(crate) mod details;
 pub(crate) mod duplicates;
-pub(crate) mod followers;
+pub mod followers;
 pub mod job_summary;
 pub(crate) mod lifecycle;
 pub(crate) mod posters;
-pub(crate) mod routes;
+pub mod routes;
 pub(crate) mod slides;
 pub(crate) mod transcription;
-pub(crate) mod watch_positions;
+pub mod watch_positions;
 
 use bytes::Bytes;
 use triton_api::{ProblemType, Refusal, VideoId};

@@ -3,14 +3,14 @@
 //! `letters` checks rights and writes the text, `layout` makes a message of it, and `smtp` talks to the server. `failure`
 //! judges its answers, and `trouble` pauses the queue.
 
-mod failure;
+pub mod failure;
 mod layout;
 mod letters;
 pub(crate) mod reminders;
 pub(crate) mod routes;
 pub(crate) mod sign_in;
 pub(crate) mod smtp;
-pub(crate) mod trouble;
+pub mod trouble;
 
 use std::time::Duration;
 

@@ -30,7 +30,7 @@ const QUIT_TIMEOUT: Duration = Duration::from_secs(1);
 /// The time for which a connection waits for the next mail. Amazon SES closes it after ten seconds.
 const IDLE_MAX: Duration = Duration::from_secs(8);
 
-pub(crate) struct Smtp {
+pub struct Smtp {
     pub(crate) host: String,
     pub(crate) port: u16,
     pub(crate) encryption: Encryption,

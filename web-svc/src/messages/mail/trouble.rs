@@ -21,19 +21,19 @@ const SHORT_PAUSE_SECONDS: [i64; 5] = [5, 15, 45, 120, 300];
 /// The pauses after the others. fail2ban bans an address after five failed sign-ins in ten minutes.
 const LONG_PAUSE_SECONDS: [i64; 4] = [60, 180, 600, 1800];
 /// Administrators hear of a failure that usually ends by itself only after this time.
-const PATIENCE: SignedDuration = SignedDuration::from_mins(2);
+pub const PATIENCE: SignedDuration = SignedDuration::from_mins(2);
 /// Every waiting mail is tried again within this time. So trouble without a further failure is over.
 const FORGOTTEN_AFTER: SignedDuration = SignedDuration::from_hours(3);
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The failures since the last accepted mail.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(crate) struct Trouble {
+pub struct Trouble {
     /// The last problem and its solution, in English.
-    pub(crate) advice: String,
-    next_attempt_at: Timestamp,
+    pub advice: String,
+    pub next_attempt_at: Timestamp,
     failures: usize,
-    shown_from: Timestamp,
+    pub shown_from: Timestamp,
 }
 
 impl Trouble {
@@ -53,7 +53,7 @@ impl Trouble {
     }
 
     /// The trouble after one more failure. `is_repeated` is true if the server has refused this mail before.
-    pub(super) fn after(earlier: Option<&Self>, failure: &Failure, is_repeated: bool, now: Timestamp) -> Self {
+    pub fn after(earlier: Option<&Self>, failure: &Failure, is_repeated: bool, now: Timestamp) -> Self {
         let earlier = earlier.filter(|earlier| earlier.is_recent(now));
         let failures = earlier.map_or(0, |earlier| earlier.failures);
         let is_passing = matches!(failure.kind, Unreachable | Timeout | Busy | Deferred);
@@ -103,44 +103,4 @@ pub(crate) async fn wait_out(store: &Store) {
 fn without_addresses(cause: &str) -> String {
     let words: Vec<&str> = cause.split_whitespace().map(|word| if word.contains('@') { "…" } else { word }).collect();
     words.join(" ")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::{super::failure::FailureKind, *};
-
-    /// The pauses in seconds, if each attempt fails as soon as it may begin.
-    fn pauses(kind: FailureKind, step: Step, is_repeated: bool) -> Vec<i64> {
-        let failure = Failure { kind, step, cause: None };
-        let mut trouble: Option<Trouble> = None;
-        let next = |_| {
-            let now = trouble.as_ref().map_or(Timestamp::UNIX_EPOCH, |trouble| trouble.next_attempt_at);
-            let after = Trouble::after(trouble.as_ref(), &failure, is_repeated, now);
-            trouble.insert(after).next_attempt_at.duration_since(now).as_secs()
-        };
-        (0..6).map(next).collect()
-    }
-
-    #[test]
-    fn failed_sign_ins_stay_below_five_in_ten_minutes() {
-        let pauses = pauses(FailureKind::SignIn, Step::Connection, false);
-        assert!(pauses[..4].iter().sum::<i64>() > 600 && pauses.is_sorted(), "{pauses:?}");
-    }
-
-    #[test]
-    fn one_rejected_mail_pauses_the_others_only_once() {
-        assert_eq!(pauses(FailureKind::Rejected, Step::Content, false), [5; 6]);
-        assert_eq!(pauses(FailureKind::Rejected, Step::Content, true), [0; 6]);
-        assert_eq!(pauses(FailureKind::Limit, Step::Content, true)[0], 60);
-    }
-
-    #[test]
-    fn short_outage_is_not_shown_and_no_address_is_kept() {
-        let now = Timestamp::UNIX_EPOCH;
-        let failure = Failure::early(FailureKind::Busy, Some("451 <ida@school.example>: later".to_owned()));
-        let first = Trouble::after(None, &failure, false, now);
-        let second = Trouble::after(Some(&first), &failure, false, first.next_attempt_at);
-        assert_eq!(second.shown_from, now + PATIENCE);
-        assert!(second.advice.ends_with("\"451 … later\"."), "{}", second.advice);
-    }
 }

@@ -37,15 +37,15 @@ const NAT64: Ipv6Net = v6(0x64, 0xff9b, 96);
 
 /// Permits public addresses, and those in the networks of `--webhook-allow`. Cloning is cheap.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct AddressRule(Arc<[IpNet]>);
+pub struct AddressRule(Arc<[IpNet]>);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 #[error("{0} is not a public address. The operator can permit it with --webhook-allow.")]
-pub(super) struct NotAllowed(IpAddr);
+pub struct NotAllowed(pub IpAddr);
 
 impl AddressRule {
     /// Parses a list with commas. It may be empty, as after `VARIABLE=` in an environment file.
-    pub(crate) fn parse(text: &str) -> Result<Self, String> {
+    pub fn parse(text: &str) -> Result<Self, String> {
         let networks = text.split(',').map(str::trim).filter(|network| !network.is_empty()).map(|network| {
             let parsed = network.parse::<IpNet>().or_else(|_| network.parse::<IpAddr>().map(IpNet::from));
             parsed.map_err(|_| format!("`{network}` is neither an address nor a network such as 10.0.0.0/8"))
@@ -59,7 +59,7 @@ impl AddressRule {
     }
 
     /// Checks a host that is an address. Such a host never reaches the resolver.
-    pub(super) fn check_literal(&self, url: &Url) -> Result<(), NotAllowed> {
+    pub fn check_literal(&self, url: &Url) -> Result<(), NotAllowed> {
         match url.host() {
             Some(Host::Ipv4(address)) => self.check(address.into()),
             Some(Host::Ipv6(address)) => self.check(address.into()),
@@ -68,7 +68,7 @@ impl AddressRule {
     }
 
     /// Keeps the permitted addresses of a name. Fails if it has only others.
-    pub(super) fn filter(&self, found: impl Iterator<Item = SocketAddr>) -> Result<Vec<SocketAddr>, NotAllowed> {
+    pub fn filter(&self, found: impl Iterator<Item = SocketAddr>) -> Result<Vec<SocketAddr>, NotAllowed> {
         let (kept, refused): (Vec<_>, Vec<_>) = found.partition(|address| self.check(address.ip()).is_ok());
         match refused.first() {
             Some(address) if kept.is_empty() => Err(NotAllowed(address.ip())),
@@ -102,44 +102,4 @@ const fn v4([a, b, c, d]: [u8; 4], prefix_bits: u8) -> Ipv4Net {
 
 const fn v6(first: u16, second: u16, prefix_bits: u8) -> Ipv6Net {
     Ipv6Net::new_assert(Ipv6Addr::new(first, second, 0, 0, 0, 0, 0, 0), prefix_bits)
-}
-
-/// These tests only calculate. They open no connection and resolve no name.
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn assert_hosts(allow: &str, hosts: &str, expected: bool) {
-        let rule = AddressRule::parse(allow).unwrap();
-        for host in hosts.split_whitespace() {
-            let url = Url::parse(&format!("http://{host}/")).unwrap();
-            assert_eq!(rule.check_literal(&url).is_ok(), expected, "{host}");
-        }
-    }
-
-    #[test]
-    fn only_public_addresses_pass_in_every_spelling() {
-        let ipv4 = "0.0.0.0 10.1.2.3 100.64.0.1 127.0.0.1 169.254.1.1 172.31.255.255 192.168.1.1 198.19.0.1 224.0.0.1 \
-                    255.255.255.255 2130706433 0x7f.1 0177.0.0.1 127.1";
-        let ipv6 = "[::] [::1] [fe80::1] [fd00::1] [fec0::1] [ff02::1] [2001:db8::1] [::ffff:127.0.0.1] [::10.0.0.1] \
-                    [::ffff:0:10.0.0.1] [64:ff9b::10.0.0.1] [64:ff9b:1::1] [2002:a00:1::] [2001::a00:1]";
-        assert_hosts("", &format!("{ipv4} {ipv6}"), false);
-        assert_hosts("", "11.0.0.1 100.128.0.1 172.32.0.1 [2a00::1] [::ffff:11.0.0.1] [64:ff9b::11.0.0.1]", true);
-    }
-
-    #[test]
-    fn flag_adds_only_its_networks() {
-        let allow = "10.1.0.0/16, 127.0.0.1,fd00::/8";
-        assert_hosts(allow, "10.1.2.3 127.0.0.1 [::ffff:10.1.2.3] [fd12::1] 11.0.0.1", true);
-        assert_hosts(allow, "10.2.0.1 127.0.0.2 [::1] [::ffff:10.2.0.1]", false);
-        assert_hosts("::/0", "[::ffff:127.0.0.1]", false);
-        assert!(AddressRule::parse("10.0.0.0/33").is_err());
-    }
-
-    #[test]
-    fn name_keeps_only_its_permitted_addresses() {
-        let [private, public] = ["10.0.0.1:0", "11.0.0.1:0"].map(|text| text.parse::<SocketAddr>().unwrap());
-        assert_eq!(AddressRule::default().filter([private, public].into_iter()), Ok(vec![public]));
-        assert_eq!(AddressRule::default().filter([private].into_iter()), Err(NotAllowed(private.ip())));
-    }
 }

@@ -2,7 +2,7 @@
 //!
 //! The deliveries of each webhook have a record that backups leave out.
 
-pub(crate) mod address_rule;
+pub mod address_rule;
 pub(crate) mod routes;
 pub(crate) mod sender;
 

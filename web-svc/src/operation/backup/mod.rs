@@ -7,4 +7,4 @@
 //! A video without its renditions joins the backlog.
 
 mod restore_records;
-pub(crate) mod routes;
+pub mod routes;

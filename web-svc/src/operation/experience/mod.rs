@@ -5,7 +5,7 @@
 mod history;
 mod player_metrics;
 pub(crate) mod routes;
-mod samples;
+pub mod samples;
 
 use std::time::Duration;
 

@@ -17,16 +17,16 @@ use super::ROUND_MS;
 /// The reports of a network that count in a round, and its starts and its errors that count in a window.
 const VIEWERS_MAX: usize = 5;
 /// Five minutes. Real viewers start videos far less often than they report.
-const WINDOW_ROUNDS: u32 = 15;
+pub const WINDOW_ROUNDS: u32 = 15;
 /// Further networks do not count until the next window.
-const NETWORKS_MAX: usize = 50_000;
+pub const NETWORKS_MAX: usize = 50_000;
 /// One customer can get a whole /48.
 const IPV6_CUSTOMER_BITS: u32 = 80;
 const START_MS_MAX: u32 = 60_000;
 
 /// The reports of the current round. Cloning is cheap.
 #[derive(Clone, Default)]
-pub(crate) struct Samples(Arc<Mutex<Window>>);
+pub struct Samples(Arc<Mutex<Window>>);
 
 #[derive(Default)]
 struct Window {
@@ -45,7 +45,7 @@ struct Network {
 }
 
 impl Samples {
-    pub(super) fn add(&self, client: IpAddr, report: ExperienceReport) {
+    pub fn add(&self, client: IpAddr, report: ExperienceReport) {
         let Window { key, rounds, networks } = &mut *self.lock();
         let id = match client {
             IpAddr::V4(address) => key.hash_one(address),
@@ -68,7 +68,7 @@ impl Samples {
     }
 
     /// Returns the reports that count.
-    pub(super) fn end_round(&self) -> Vec<ExperienceReport> {
+    pub fn end_round(&self) -> Vec<ExperienceReport> {
         let mut window = self.lock();
         let mut reports = Vec::new();
         for network in window.networks.values_mut() {
@@ -105,58 +105,5 @@ impl Network {
             error: if self.errors <= VIEWERS_MAX { report.error } else { None },
             ..report
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use triton_api::rest::experience::{PlayerError, StartOutcome};
-
-    use super::*;
-
-    #[test]
-    fn class_behind_one_address_keeps_its_share_of_waiting() {
-        let samples = Samples::default();
-        let mut counted = Vec::new();
-        for _ in 0..1000 {
-            // The reports of the six pupils who wait arrive last.
-            for pupil in 0..30 {
-                let report = ExperienceReport { waited_ms: u32::from(pupil >= 24), ..ExperienceReport::default() };
-                samples.add([192, 0, 2, 1].into(), report);
-            }
-            counted.extend(samples.end_round());
-        }
-        let waiting = counted.iter().filter(|report| report.waited_ms > 0).count();
-        assert_eq!(counted.len(), 5000);
-        // The standard deviation is 26.
-        assert!((800..1200).contains(&waiting), "{waiting}");
-    }
-
-    #[test]
-    fn ipv6_customer_adds_five_starts_and_errors_in_each_window() {
-        let samples = Samples::default();
-        let report = ExperienceReport {
-            start: Some(StartOutcome::Failed),
-            error: Some(PlayerError::Network),
-            ..ExperienceReport::default()
-        };
-        let mut counted = Vec::new();
-        for _ in 0..2 * WINDOW_ROUNDS {
-            for subnet in 0..100 {
-                samples.add([0x2001, 0xdb8, 1, subnet, 0, 0, 0, 1].into(), report);
-            }
-            counted.extend(samples.end_round());
-        }
-        assert_eq!(counted.iter().filter_map(|report| report.start).count(), 10);
-        assert_eq!(counted.iter().filter_map(|report| report.error).count(), 10);
-    }
-
-    #[test]
-    fn number_of_networks_is_limited() {
-        let samples = Samples::default();
-        for address in (0_u32..).take(NETWORKS_MAX + 1) {
-            samples.add(address.to_be_bytes().into(), ExperienceReport::default());
-        }
-        assert_eq!(samples.end_round().len(), NETWORKS_MAX);
     }
 }

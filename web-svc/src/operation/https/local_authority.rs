@@ -35,17 +35,17 @@ const SHOWN_NAME_CHARS_MAX: usize = 36;
 
 /// The certificate that devices install.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct RootCertificate {
-    pub(crate) pem: String,
+pub struct RootCertificate {
+    pub pem: String,
     /// Its SHA-256 hash, as systems show it.
     pub(crate) fingerprint: String,
 }
 
 /// The record of an authority. It never changes, except in a restore.
 #[derive(Serialize, Deserialize)]
-struct AuthorityRecord {
-    root: RootCertificate,
-    intermediate_pem: String,
+pub struct AuthorityRecord {
+    pub root: RootCertificate,
+    pub intermediate_pem: String,
     /// The common name of the intermediate.
     intermediate_name: String,
     intermediate_key_pem: String,
@@ -93,7 +93,7 @@ impl LocalIssuer {
 }
 
 impl AuthorityRecord {
-    fn create(name: &str, now: Timestamp) -> Result<Self, rcgen::Error> {
+    pub fn create(name: &str, now: Timestamp) -> Result<Self, rcgen::Error> {
         // Firefox and Android confuse authorities with equal names.
         let mark = uuid::Uuid::new_v4().as_fields().1;
         let root_name = format!("TritonTube {name:.SHOWN_NAME_CHARS_MAX$} {mark:04x}");
@@ -113,7 +113,7 @@ impl AuthorityRecord {
     }
 
     /// Returns the chain and the key of a new certificate, in PEM.
-    fn issue(&self, name: &str, now: Timestamp) -> Result<(String, String), rcgen::Error> {
+    pub fn issue(&self, name: &str, now: Timestamp) -> Result<(String, String), rcgen::Error> {
         // An issuer contributes only its name and its key.
         let issuer = authority_params(&self.intermediate_name, name, 0, now);
         let issuer = Issuer::new(issuer, KeyPair::from_pem(&self.intermediate_key_pem)?);
@@ -156,52 +156,4 @@ fn params(common_name: &str, now: Timestamp, lifetime: SignedDuration) -> Certif
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
     params.use_authority_key_identifier_extension = true;
     params
-}
-
-#[cfg(test)]
-mod tests {
-    use openssl::{
-        stack::Stack,
-        x509::{X509, X509StoreContext, store::X509StoreBuilder, verify::X509VerifyFlags},
-    };
-
-    use super::*;
-
-    /// OpenSSL's verdict on a certificate of this authority.
-    fn verdict(authority: &AuthorityRecord, name: &str) -> &'static str {
-        let (chain, _) = authority.issue(name, Timestamp::now()).unwrap();
-        let [leaf, intermediate] = X509::stack_from_pem(chain.as_bytes()).unwrap().try_into().unwrap();
-        let (mut trusted, mut others) = (X509StoreBuilder::new().unwrap(), Stack::new().unwrap());
-        trusted.add_cert(X509::from_pem(authority.root.pem.as_bytes()).unwrap()).unwrap();
-        trusted.set_flags(X509VerifyFlags::X509_STRICT).unwrap();
-        others.push(intermediate).unwrap();
-        let (trusted, mut context) = (trusted.build(), X509StoreContext::new().unwrap());
-        context
-            .init(&trusted, &leaf, &others, |check| check.verify_cert().map(|_| check.error()))
-            .unwrap()
-            .error_string()
-    }
-
-    #[test]
-    fn authority_can_sign_only_for_its_own_site() {
-        let sites = ["videos.test", "media", "192.168.1.5", "fd00::5"];
-        for site in sites {
-            let authority = AuthorityRecord::create(site, Timestamp::now()).unwrap();
-            for name in sites.into_iter().chain(["bank.example", "a.videos.test", "bank.media", "192.168.1.6", "::1"]) {
-                let verdict = verdict(&authority, name);
-                let expected = if name == site { "ok" } else { "subtree violation" };
-                assert!(verdict.ends_with(expected), "{site} signs {name}: {verdict}");
-            }
-        }
-    }
-
-    #[test]
-    fn constraints_are_not_critical_because_obs_would_refuse_them() {
-        let authority = AuthorityRecord::create("videos.test", Timestamp::now()).unwrap();
-        for pem in [authority.root.pem, authority.intermediate_pem] {
-            let text = String::from_utf8(X509::from_pem(pem.as_bytes()).unwrap().to_text().unwrap()).unwrap();
-            let heading = text.lines().map(str::trim).find(|line| line.contains("Name Constraints"));
-            assert_eq!(heading, Some("X509v3 Name Constraints:"));
-        }
-    }
 }

@@ -2,8 +2,8 @@
 //!
 //! Private keys are in records of the kind `access`, which no release exports. So all web services share them.
 
-pub(crate) mod acme;
-mod local_authority;
+pub mod acme;
+pub mod local_authority;
 mod name_constraints;
 mod own_files;
 pub(crate) mod routes;

@@ -10,6 +10,6 @@ mod names;
 pub(crate) mod next_steps;
 mod queue_gauges;
 pub(crate) mod routes;
-mod verdicts;
+pub mod verdicts;
 
 pub(crate) use self::{health_recorder::HealthRecorder, queue_gauges::QueueGauges};

@@ -9,7 +9,7 @@ use triton_records::RecordKey;
 
 /// The reasons why an export is refused or fails.
 #[derive(Debug, Error)]
-pub(crate) enum ExportError {
+pub enum ExportError {
     /// The maximum number of exports is already running.
     #[error("Other exports are running: try again when they are complete.")]
     Busy,
@@ -29,7 +29,7 @@ pub(crate) enum ExportError {
 
 /// The reasons why an import is refused or fails.
 #[derive(Debug, Error)]
-pub(crate) enum ImportError {
+pub enum ImportError {
     /// The file is invalid.
     #[error(transparent)]
     File(#[from] MetadataFileError),

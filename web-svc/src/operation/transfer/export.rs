@@ -28,7 +28,7 @@ use crate::app::App;
 /// The size of one chunk, in bytes.
 const CHUNK_BYTES: usize = 64 * 1024;
 /// The number of chunks that wait for a slow client.
-const CHUNKS_WAITING: usize = 4;
+pub const CHUNKS_WAITING: usize = 4;
 /// The number of videos that are read at once.
 const VIDEOS_AT_ONCE: u32 = 100;
 /// The longest time that a client may read nothing. The snapshot keeps the database from merging its write-ahead log.
@@ -36,7 +36,7 @@ const READER_IDLE_MAX: Duration = Duration::from_secs(30);
 
 /// The reasons why an export ends early. The client then gets no last line.
 #[derive(Debug, Error)]
-enum ExportAborted {
+pub enum ExportAborted {
     #[error(transparent)]
     Store(#[from] StoreError),
     #[error("the record {key} is not JSON")]
@@ -49,7 +49,7 @@ enum ExportAborted {
 
 /// The records that the file contains.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Content {
+pub enum Content {
     Export(ExportQuery),
     Backup(BackupQuery),
     /// Everything that an earlier release can import. It refuses a file with watch positions.
@@ -73,7 +73,7 @@ impl Content {
         }
     }
 
-    fn omits(self, key: &RecordKey, json: &str) -> bool {
+    pub fn omits(self, key: &RecordKey, json: &str) -> bool {
         let is_newer =
             |name: &str| name.starts_with(JobRules::SPEECH.label) || name.starts_with(JobRules::SLIDES.label);
         match (self, key.kind()) {
@@ -117,7 +117,7 @@ pub(crate) async fn start(
     }))
 }
 
-async fn header(snapshot: &mut Snapshot, content: Content, now: Timestamp) -> Result<MetadataHeader, ExportError> {
+pub async fn header(snapshot: &mut Snapshot, content: Content, now: Timestamp) -> Result<MetadataHeader, ExportError> {
     let layout = snapshot.get::<StorageRecord>(&RecordKey::layout()).await?.ok_or(ExportError::NoLayout)?;
     let layout = layout.value.into_layout();
     let migration = snapshot.get::<serde_json::Value>(&RecordKey::migration()).await?;
@@ -131,15 +131,15 @@ async fn header(snapshot: &mut Snapshot, content: Content, now: Timestamp) -> Re
     Ok(MetadataHeader { format: format.to_owned(), v: VERSION, revision, exported_at: now, layout })
 }
 
-struct Exporter {
-    sender: mpsc::Sender<io::Result<Bytes>>,
-    writer: Writer,
-    buffer: BytesMut,
-    content: Content,
+pub struct Exporter {
+    pub sender: mpsc::Sender<io::Result<Bytes>>,
+    pub writer: Writer,
+    pub buffer: BytesMut,
+    pub content: Content,
 }
 
 impl Exporter {
-    async fn all(mut self, mut snapshot: Snapshot) -> Result<(), ExportAborted> {
+    pub async fn all(mut self, mut snapshot: Snapshot) -> Result<(), ExportAborted> {
         let ended = self.records(&mut snapshot).await;
         let Err(error) = ended else {
             self.writer.trailer(&mut self.buffer).map_err(ExportAborted::Trailer)?;
@@ -207,84 +207,4 @@ impl Exporter {
 
 async fn send(sender: &mpsc::Sender<io::Result<Bytes>>, chunk: io::Result<Bytes>) -> Result<(), ExportAborted> {
     sender.send_timeout(chunk, READER_IDLE_MAX).await.map_err(|_| ExportAborted::Reader)
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-    use triton_api::{
-        Generation, NodeId, VideoId,
-        rest::layout::{LayoutNode, LayoutRecord},
-    };
-
-    use super::*;
-    use triton_metadata::{
-        journal::{Change, Expect, Journal, SqliteJournal},
-        store::{Durability, Store},
-    };
-
-    const EXPORT: Content = Content::Export(ExportQuery { people: false, positions: false });
-
-    fn layout() -> LayoutRecord {
-        let url = "http://127.0.0.1:8090".parse().unwrap();
-        let node = LayoutNode::active(NodeId::generate(), url, "default".to_owned(), 100);
-        LayoutRecord::settled(triton_placement::build::first(vec![node], 3).unwrap())
-    }
-
-    async fn installation() -> (tempfile::TempDir, Store, SqliteJournal) {
-        let dir = tempfile::tempdir().unwrap();
-        let store = Store::open(&dir.path().join("catalog.db"), Durability::Full).await.unwrap();
-        let journal = SqliteJournal::new(store.clone());
-        let change = Change::new().put(RecordKey::layout(), Expect::Absent, &layout()).unwrap();
-        let change = change.put(RecordKey::worker("a"), Expect::Absent, &json!({})).unwrap();
-        journal.commit(change).await.unwrap();
-        (dir, store, journal)
-    }
-
-    async fn put(journal: &SqliteJournal, key: RecordKey) {
-        journal.commit(Change::new().put(key, Expect::Absent, &json!({"v": 1})).unwrap()).await.unwrap();
-    }
-
-    #[test]
-    fn only_the_export_for_an_earlier_release_omits_newer_kinds_of_jobs() {
-        let job = |name| RecordKey::job(VideoId::generate(), Generation::new(1), name);
-        assert!(Content::ForEarlierRelease.omits(&job("speech-1-00000"), "{}"));
-        assert!(Content::ForEarlierRelease.omits(&job("slides-1-00000"), "{}"));
-        assert!(!Content::ForEarlierRelease.omits(&job("poster"), "{}") && !EXPORT.omits(&job("speech-1-00000"), "{}"));
-    }
-
-    #[tokio::test]
-    async fn export_is_refused_during_a_migration() {
-        let (_dir, store, journal) = installation().await;
-        let mut before = store.snapshot().await.unwrap();
-        put(&journal, RecordKey::migration()).await;
-        let refused = header(&mut store.snapshot().await.unwrap(), EXPORT, store.now()).await;
-        assert!(matches!(refused, Err(ExportError::Migrating)), "{refused:?}");
-        assert_eq!(
-            header(&mut before, EXPORT, store.now()).await.unwrap().revision,
-            1,
-            "this snapshot was taken before the migration"
-        );
-    }
-
-    #[tokio::test]
-    async fn export_has_no_later_changes_and_no_nodes_or_processes() {
-        let (_dir, store, journal) = installation().await;
-        let id = VideoId::generate();
-        let keys = [1, 2].map(|number| RecordKey::plan(id, Generation::new(number)));
-        let trash = RecordKey::trash(id, Generation::new(1));
-        put(&journal, trash.clone()).await;
-        put(&journal, keys[0].clone()).await;
-        let snapshot = store.snapshot().await.unwrap();
-        put(&journal, keys[1].clone()).await;
-
-        let (sender, mut chunks) = mpsc::channel(CHUNKS_WAITING);
-        let exporter = Exporter { sender, writer: Writer::default(), buffer: BytesMut::new(), content: EXPORT };
-        exporter.all(snapshot).await.unwrap();
-        let text = String::from_utf8(chunks.recv().await.unwrap().unwrap().to_vec()).unwrap();
-        let lines: Vec<&str> = text.lines().collect();
-        assert_eq!(lines.len(), 3, "{text}");
-        assert!(lines[0].contains(keys[0].as_str()) && lines[1].contains(trash.as_str()), "{text}");
-        assert!(lines[2].contains("\"records\":2"), "{text}");
-    }
 }

@@ -413,7 +413,7 @@ impl Importer<'_> {
     }
 }
 
-fn interrupted(error: JournalError, imported: u64) -> ImportError {
+pub fn interrupted(error: JournalError, imported: u64) -> ImportError {
     match error {
         JournalError::Conflict { key } if key == RecordKey::metadata_import() => ImportError::ImportRunning,
         JournalError::Conflict { key } => ImportError::ConcurrentChange { key },
@@ -421,19 +421,5 @@ fn interrupted(error: JournalError, imported: u64) -> ImportError {
             ImportError::Interrupted { imported, source: error }
         }
         error => ImportError::Journal(error),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use triton_metadata::journal::Revision;
-
-    #[test]
-    fn error_of_an_interrupted_import_explains_how_to_continue() {
-        for error in [JournalError::Lagging { revision: Revision::new(7) }, JournalError::Deposed] {
-            let message = interrupted(error, 20).to_string();
-            assert!(message.contains("20 records") && message.contains("import the same file again"), "{message}");
-        }
     }
 }

@@ -3,10 +3,10 @@
 //! other installation (`cluster::adopt`). Backups and restores use the same form of file, and copy the blobs.
 
 pub(crate) mod batch;
-pub(crate) mod error;
-pub(crate) mod export;
+pub mod error;
+pub mod export;
 mod export_file;
-pub(crate) mod import;
+pub mod import;
 mod import_progress;
 mod record_limits;
 pub(crate) mod routes;

@@ -44,7 +44,7 @@ const MEMBERS_MAX: usize = 200_000;
 const LIST_TIMEOUT: Duration = Duration::from_secs(15 * 60);
 
 #[derive(Debug, Error)]
-enum ListError {
+pub enum ListError {
     #[error(transparent)]
     Request(#[from] RequestError),
     #[error("{0}")]
@@ -174,7 +174,7 @@ fn add_page(list: &mut MemberList, context: &str, page: &Value) -> Result<(), Li
 }
 
 /// The target of `Link: <…>; rel="next"`. A header that cannot be read might hide one, so it is an error.
-fn next_page(page: &Url, headers: &HeaderMap) -> Result<Option<Url>, ListError> {
+pub fn next_page(page: &Url, headers: &HeaderMap) -> Result<Option<Url>, ListError> {
     let unreadable = || ListError::Unusable("the address of the list's next page cannot be read");
     for value in headers.get_all(header::LINK) {
         let mut links = value.to_str().map_err(|_| unreadable())?.split('<');
@@ -196,38 +196,4 @@ fn next_page(page: &Url, headers: &HeaderMap) -> Result<Option<Url>, ListError> 
         }
     }
     Ok(None)
-}
-
-#[cfg(test)]
-mod tests {
-    use proptest::prelude::*;
-
-    use super::*;
-
-    fn next(link: &str) -> Result<Option<String>, ListError> {
-        let headers = HeaderMap::from_iter([(header::LINK, link.parse().unwrap())]);
-        Ok(next_page(&"https://lms.example/members".parse().unwrap(), &headers)?.map(String::from))
-    }
-
-    #[test]
-    fn next_page_is_found_in_the_forms_of_platforms() {
-        for link in [
-            r#"<https://lms.example/members?from=2,3>; rel="next""#,
-            r#"<https://lms.example/members>; rel="current",<https://lms.example/members?from=2,3>; rel="next",<x>; rel="last""#,
-            "<?from=2,3>;REL=next, <x>; rel=differences",
-        ] {
-            assert_eq!(next(link).unwrap().unwrap(), "https://lms.example/members?from=2,3", "{link}");
-        }
-        assert_eq!(next(r#"<https://lms.example/next>; rel="last"; title="next""#).unwrap(), None);
-        assert!(next("https://lms.example/members?from=2; rel=next").is_err());
-    }
-
-    proptest! {
-        #![proptest_config(ProptestConfig { rng_seed: proptest::test_runner::RngSeed::Fixed(1), ..ProptestConfig::default() })]
-        #[test]
-        fn other_links_never_hide_the_next_page(before in "[ -~]{0,30}") {
-            let found = next(&format!("{before}<?page=2>; rel=\"next\""));
-            prop_assert!(!matches!(found, Ok(None)));
-        }
-    }
 }

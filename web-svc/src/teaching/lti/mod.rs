@@ -4,7 +4,7 @@
 
 pub(crate) mod graded_links;
 pub(crate) mod joining;
-pub(crate) mod members;
+pub mod members;
 mod owed_grades;
 pub(crate) mod picks;
 pub(crate) mod platform_keys;
@@ -13,7 +13,7 @@ pub(crate) mod refusals;
 pub(crate) mod registration;
 mod requests;
 pub(crate) mod routes;
-pub(crate) mod scores;
+pub mod scores;
 pub(crate) mod tool_key;
 
 use std::sync::Arc;

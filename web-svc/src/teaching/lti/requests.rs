@@ -40,7 +40,7 @@ type Tokens = HashMap<(PlatformId, &'static str), (String, Instant)>;
 
 /// The reasons why a request to a platform fails. Administrators read them.
 #[derive(Debug, Error)]
-pub(super) enum RequestError {
+pub enum RequestError {
     #[error("the platform cannot be reached: {}", error_chain(.0))]
     Transport(reqwest::Error),
     #[error("the platform answers with the status {status}{said}")]

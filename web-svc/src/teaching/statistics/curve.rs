@@ -13,7 +13,7 @@ pub(super) const MOMENTS: usize = 200;
 
 /// The curve of one file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Curve {
+pub struct Curve {
     pub(super) file: VideoId,
     /// The length of the original.
     duration_ms: u64,
@@ -21,7 +21,7 @@ pub(super) struct Curve {
     /// The views without the repeated ones of people who are signed in.
     viewers: u64,
     /// The number of plays of each moment.
-    pub(super) plays: Vec<u64>,
+    pub plays: Vec<u64>,
 }
 
 impl Curve {
@@ -59,7 +59,7 @@ impl Curve {
     }
 
     /// The moments that the cuts have left: their time in the cut video, and their plays.
-    pub(super) fn kept(&self, timeline: Timeline<'_>) -> Vec<(u64, u64)> {
+    pub fn kept(&self, timeline: Timeline<'_>) -> Vec<(u64, u64)> {
         let times_ms = (0..self.plays.len()).map(|moment| middle_ms(moment, self.plays.len(), self.duration_ms));
         let kept = times_ms.zip(&self.plays).filter(|(ms, _)| timeline.kept_ms(*ms..ms.saturating_add(1)) > 0);
         kept.map(|(ms, plays)| (timeline.to_cut(ms), *plays)).collect()

@@ -21,45 +21,45 @@ const KEPT_FOR: SignedDuration = SignedDuration::from_hours(400 * 24);
 
 /// The parts of a video that a person has played for one column of a gradebook. The first launch of its link creates it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct GradeRecord {
+pub struct GradeRecord {
     /// The version of this shape.
-    v: u32,
-    pub(crate) platform: PlatformId,
-    pub(crate) collection: CollectionId,
-    pub(crate) video: VideoId,
+    pub v: u32,
+    pub platform: PlatformId,
+    pub collection: CollectionId,
+    pub video: VideoId,
     /// The address of the column.
-    pub(crate) line_item: String,
+    pub line_item: String,
     /// One bit for each part, as in the attendance.
-    parts: u64,
+    pub parts: u64,
     /// The share that the platform has accepted. While it is lower, each report sends the score again.
     #[serde(default)]
-    pub(crate) delivered_percent: u8,
+    pub delivered_percent: u8,
     /// The share of the latest attempt, which the platform may have accepted without an answer.
     #[serde(default)]
-    pub(crate) offered_percent: u8,
+    pub offered_percent: u8,
     /// The share that the column had when it was last read.
     #[serde(default)]
-    column_percent: u8,
+    pub column_percent: u8,
     #[serde(default)]
-    pub(crate) grading: Grading,
+    pub grading: Grading,
     /// True from the start of a view until the column is read. A platform can lose a grade, as Moodle does on unenrolling.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) needs_check: bool,
+    pub needs_check: bool,
     /// True if the column had a grade that did not come from this record.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) has_other_grade: bool,
+    pub has_other_grade: bool,
     /// True if the platform no longer has the column. Another launch of the link resets it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) is_gone: bool,
-    expires_at: Timestamp,
+    pub is_gone: bool,
+    pub expires_at: Timestamp,
     /// Fields of newer versions.
     #[serde(flatten)]
-    rest: UnknownFields,
+    pub rest: UnknownFields,
 }
 
 /// The grade that a platform has for a person.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ColumnGrade {
+pub enum ColumnGrade {
     Unknown,
     Empty,
     Percent(u8),
@@ -110,7 +110,7 @@ impl GradeRecord {
     }
 
     /// Returns true if a score would raise this grade. No other score may be sent.
-    pub(crate) fn raises(&self, grade: ColumnGrade) -> bool {
+    pub fn raises(&self, grade: ColumnGrade) -> bool {
         match grade {
             ColumnGrade::Unknown => self.percent() > self.delivered_percent.max(self.column_percent),
             ColumnGrade::Empty => true,
@@ -119,7 +119,7 @@ impl GradeRecord {
     }
 
     /// Remembers the grade that the platform has.
-    pub(crate) fn note(&mut self, grade: ColumnGrade) {
+    pub fn note(&mut self, grade: ColumnGrade) {
         match grade {
             ColumnGrade::Unknown => {}
             ColumnGrade::Empty => {
@@ -170,37 +170,4 @@ pub(crate) fn record(
         }
     }
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    /// A record as release 0.3.0 stores it.
-    fn grade(percent: u8, delivered_percent: u8) -> GradeRecord {
-        let stored = json!({
-            "v": 1, "platform": PlatformId::from_bytes([1; 16]), "collection": CollectionId::generate(),
-            "video": VideoId::generate(), "line_item": "https://lms.example/1", "parts": (1_u64 << (percent / 2)) - 1,
-            "delivered_percent": delivered_percent, "expires_at": "2030-01-01T00:00:00Z",
-        });
-        serde_json::from_value(stored).unwrap()
-    }
-
-    #[test]
-    fn score_is_not_repeated_into_a_column_that_cannot_be_read() {
-        assert!(!grade(60, 60).raises(ColumnGrade::Unknown));
-        assert!(grade(60, 60).raises(ColumnGrade::Empty));
-        assert!(grade(62, 60).raises(ColumnGrade::Unknown));
-    }
-
-    #[test]
-    fn score_that_got_no_answer_is_not_taken_for_a_teachers_grade() {
-        let mut grade = GradeRecord { offered_percent: 60, ..grade(80, 40) };
-        grade.note(ColumnGrade::Percent(60));
-        assert_eq!((grade.delivered_percent, grade.has_other_grade), (60, false));
-        grade.note(ColumnGrade::Percent(55));
-        assert!(grade.has_other_grade);
-    }
 }

@@ -7,13 +7,13 @@
 //! need no `Feature`.
 
 mod allowance;
-pub(crate) mod attendance;
+pub mod attendance;
 mod committer;
-mod counters;
+pub mod counters;
 mod curve;
-pub(crate) mod grades;
+pub mod grades;
 mod pending;
-mod periods;
+pub mod periods;
 pub(crate) mod routes;
 pub(crate) mod summary;
 mod sweeper;
@@ -59,11 +59,11 @@ impl Reports {
 
 /// A report whose ranges lie inside the video.
 #[derive(Debug)]
-struct Played {
-    begins_view: bool,
-    ranges_ms: Vec<Range<u64>>,
+pub struct Played {
+    pub begins_view: bool,
+    pub ranges_ms: Vec<Range<u64>>,
     /// The length of the video as viewers see it.
-    duration_ms: u64,
+    pub duration_ms: u64,
 }
 
 impl Played {

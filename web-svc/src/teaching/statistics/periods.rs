@@ -15,21 +15,21 @@ const YEAR_CHARS: usize = "2026".len();
 
 /// The views and the milliseconds watched, by names such as `2026-12-27`, `2026-12` and `2026`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Periods(BTreeMap<String, (u64, u64)>);
+pub struct Periods(BTreeMap<String, (u64, u64)>);
 
 impl Periods {
-    pub(super) fn of_day(day: Date, views: u64, watched_ms: u64) -> Self {
+    pub fn of_day(day: Date, views: u64, watched_ms: u64) -> Self {
         Self([(day.to_string(), (views, watched_ms))].into())
     }
 
-    pub(super) fn add(&mut self, other: &Self) {
+    pub fn add(&mut self, other: &Self) {
         for (name, figures) in &other.0 {
             self.add_one(name, *figures);
         }
     }
 
     /// Merges old days and months. The sums stay the same.
-    pub(super) fn merge_old(&mut self, today: Date) {
+    pub fn merge_old(&mut self, today: Date) {
         let first_day = today.saturating_sub(DAYS_KEPT.days()).first_of_month().to_string();
         let first_year = today.saturating_sub(YEARS_KEPT.years()).strftime("%Y").to_string();
         for (name, figures) in std::mem::take(&mut self.0) {
@@ -43,16 +43,16 @@ impl Periods {
     }
 
     /// The views and the milliseconds watched of all times.
-    pub(super) fn sums(&self) -> (u64, u64) {
+    pub fn sums(&self) -> (u64, u64) {
         self.0.values().copied().fold((0, 0), sum)
     }
 
-    pub(super) fn len(&self) -> usize {
+    pub fn count(&self) -> usize {
         self.0.len()
     }
 
     /// The periods for the API, the earliest first.
-    pub(super) fn view(&self) -> Vec<Period> {
+    pub fn view(&self) -> Vec<Period> {
         let period = |(name, &(views, watched_ms)): (&String, _)| {
             let (date, last_date) = first_and_last_day(name)?;
             Some(Period { date, last_date, views, watched_ms })
@@ -75,30 +75,5 @@ fn first_and_last_day(name: &str) -> Option<(Date, Date)> {
         YEAR_CHARS => format!("{name}-01-01").parse().ok().map(|first: Date| (first, first.last_of_year())),
         MONTH_CHARS => format!("{name}-01").parse().ok().map(|first: Date| (first, first.last_of_month())),
         _ => name.parse().ok().map(|day| (day, day)),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use jiff::civil::date;
-
-    use super::*;
-
-    #[test]
-    fn ten_years_of_daily_views_keep_their_sums_in_few_periods() {
-        let (mut periods, first) = (Periods::default(), date(2020, 1, 1));
-        for (days, today) in (1..=3653).zip(first.series(1.day())) {
-            periods.add(&Periods::of_day(today, 1, 1000));
-            periods.merge_old(today);
-            assert_eq!(periods.sums(), (days, days * 1000));
-            assert!(periods.len() <= 165, "{} periods on {today}", periods.len());
-        }
-        let view = periods.view();
-        assert!(view.windows(2).all(|pair| pair[0].last_date.tomorrow().unwrap() == pair[1].date), "{view:?}");
-        let span_of = |day| view.iter().find(|period| period.last_date >= day).map(|one| (one.date, one.views));
-        assert_eq!(span_of(date(2026, 6, 6)), Some((date(2026, 1, 1), 365)));
-        assert_eq!(span_of(date(2027, 1, 6)), Some((date(2027, 1, 1), 31)));
-        assert_eq!(span_of(date(2029, 9, 30)), Some((date(2029, 9, 1), 30)));
-        assert_eq!(span_of(date(2029, 10, 2)), Some((date(2029, 10, 2), 1)));
     }
 }

@@ -14,20 +14,20 @@ const CUT_BYTES_MIN: usize = 30;
 const LEAD_MS_MIN: u64 = 500;
 
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Match {
+pub enum Match {
     One(usize),
     Tie(Vec<usize>),
     None,
 }
 
 /// The rows of a table by their titles.
-pub(in crate::import::formats) struct Titles {
+pub struct Titles {
     exact: HashMap<String, Vec<usize>>,
     loose: BTreeMap<String, Vec<usize>>,
 }
 
 impl Titles {
-    pub(in crate::import::formats) fn new<'a>(titles: impl Iterator<Item = &'a str>) -> Self {
+    pub fn new<'a>(titles: impl Iterator<Item = &'a str>) -> Self {
         let mut index = Self { exact: HashMap::new(), loose: BTreeMap::new() };
         for (row, title) in titles.enumerate() {
             index.exact.entry(exact(title)).or_default().push(row);
@@ -56,7 +56,7 @@ impl Titles {
 
     /// Gives each file at most one row, and each row at most one file. `difference_ms` compares the lengths of a file
     /// and a row. It is only called if the titles leave a choice.
-    pub(super) fn assign(
+    pub fn assign(
         &self,
         stems: &[impl AsRef<str>],
         mut difference_ms: impl FnMut(usize, usize) -> Option<u64>,
@@ -124,64 +124,10 @@ pub(in crate::import::formats) fn without_number(stem: &str) -> &str {
     parts.filter(|(_, number)| number.parse::<u16>().is_ok()).map_or(stem, |(name, _)| name)
 }
 
-fn exact(title: &str) -> String {
+pub fn exact(title: &str) -> String {
     title.trim().nfc().map(|letter| if "?:/\\\"'’*<>|".contains(letter) { '_' } else { letter }).collect()
 }
 
 fn loose(title: &str) -> String {
     title.nfkc().filter(|letter| letter.is_alphanumeric()).flat_map(char::to_lowercase).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use proptest::{prelude::*, test_runner::RngSeed};
-
-    use super::*;
-
-    /// Rows and files have a name and a length in milliseconds.
-    fn assign(rows: &[(&str, u64)], files: &[(&str, u64)]) -> Vec<Match> {
-        let stems: Vec<&str> = files.iter().map(|(stem, _)| *stem).collect();
-        Titles::new(rows.iter().map(|(title, _)| *title))
-            .assign(&stems, |file, row| Some(files[file].1.abs_diff(rows[row].1)))
-    }
-
-    #[test]
-    fn changed_and_cut_names_find_their_titles() {
-        let long = "A very long title about the light reactions of photosynthesis";
-        let rows = [
-            ("Who's there? A/B", 0),
-            ("Café", 0),
-            (long, 0),
-            ("Part 1.1", 0),
-            ("Part 11", 0),
-            ("Act (2)", 0),
-            ("🎬", 0),
-        ];
-        let files = ["Who_s there_ A_B", "Cafe\u{301}", &long[..40], "Part 1.1", "Part 11", "Act (2)", "🎬"];
-        assert_eq!(assign(&rows, &files.map(|stem| (stem, 0))), [0, 1, 2, 3, 4, 5, 6].map(Match::One));
-        assert_eq!(assign(&rows, &[("A very", 0), ("___", 0)]), [Match::None, Match::None]);
-    }
-
-    #[test]
-    fn equal_titles_are_told_apart_by_length_or_not_at_all() {
-        let files = [("Intro", 9_020), ("Intro(1)", 4_980)];
-        assert_eq!(assign(&[("Intro", 5_000), ("Intro", 9_000)], &files), [Match::One(1), Match::One(0)]);
-        assert_eq!(assign(&[("Intro", 5_000)], &files), [Match::None, Match::One(0)]);
-        let tied = assign(&[("Intro", 5_000), ("Intro", 5_000)], &[("Intro", 5_010), ("Intro(1)", 5_200)]);
-        assert_eq!(tied, [Match::Tie(vec![0, 1]), Match::Tie(vec![0, 1])]);
-    }
-
-    proptest! {
-        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
-
-        #[test]
-        fn no_file_gets_the_row_of_another(videos in prop::collection::vec(("[ab?:]{1,2}", 1..5_u64, 0..200_u64), 1..8)) {
-            let rows: Vec<(&str, u64)> = videos.iter().map(|(title, seconds, _)| (title.as_str(), seconds * 1000)).collect();
-            let names: Vec<String> = rows.iter().enumerate().map(|(n, (title, _))| format!("{}({n})", exact(title))).collect();
-            let files: Vec<(&str, u64)> = names.iter().zip(&videos).map(|(name, (_, s, ms))| (name.as_str(), s * 1000 + ms)).collect();
-            for (file, found) in assign(&rows, &files).into_iter().enumerate() {
-                prop_assert!(found == Match::One(file) || matches!(&found, Match::Tie(rows) if rows.contains(&file)), "{found:?}");
-            }
-        }
-    }
 }

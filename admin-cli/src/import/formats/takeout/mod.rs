@@ -3,11 +3,11 @@
 //! The names of its folders, files and columns are translated, so tables are recognised by their values. The tables
 //! and the videos can be in different archives.
 
-mod matching;
+pub mod matching;
 mod playlists;
-mod privacy;
-mod table;
-mod video_table;
+pub mod privacy;
+pub mod table;
+pub mod video_table;
 
 use std::{
     collections::{BTreeSet, HashMap, HashSet},

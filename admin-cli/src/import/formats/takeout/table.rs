@@ -6,14 +6,14 @@ use super::{super::time_of, matching::Titles};
 const SAMPLED_ROWS: usize = 20;
 
 #[derive(Debug, Default)]
-pub(in crate::import::formats) struct Table {
-    pub(super) header: Vec<String>,
-    pub(in crate::import::formats) rows: Vec<Vec<String>>,
+pub struct Table {
+    pub header: Vec<String>,
+    pub rows: Vec<Vec<String>>,
 }
 
 impl Table {
     /// Also reads a table that a spreadsheet has saved again: with another delimiter, a title or empty rows.
-    pub(in crate::import::formats) fn parse(text: &str) -> Self {
+    pub fn parse(text: &str) -> Self {
         let known_cells = |delimiter: &u8| {
             let cells: Vec<String> = records(text, *delimiter).take(SAMPLED_ROWS).flatten().collect();
             (
@@ -109,24 +109,4 @@ pub(super) fn is_playlist_id(text: &str) -> bool {
 /// A duration such as `20240301` is no time.
 pub(super) fn is_time(text: &str) -> bool {
     text.contains('-') && time_of(text).is_some()
-}
-
-#[cfg(test)]
-mod tests {
-    use proptest::{prelude::*, test_runner::RngSeed};
-
-    use super::*;
-
-    proptest! {
-        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
-
-        #[test]
-        fn text_survives_every_delimiter(text in "[a-zü,;\t\n\"]{0,9}", delimiter in "[,;\t]") {
-            let quoted = text.replace('"', "\"\"");
-            let file = format!("My videos|\n|\nId|Text\nabcdefghij0|\"{quoted}\"\n\n").replace('|', &delimiter);
-            let table = Table::parse(&file);
-            prop_assert_eq!(table.header, ["Id", "Text"]);
-            prop_assert_eq!(table.rows, [["abcdefghij0", text.trim()]]);
-        }
-    }
 }

@@ -19,15 +19,15 @@ const CREATED: [&str; 2] = ["videocreatetimestamp", "zeitstempelbeivideoerstellu
 const CATEGORY_CHARS_MAX: usize = 45;
 
 #[derive(Debug, PartialEq)]
-pub(super) struct VideoRow {
+pub struct VideoRow {
     pub(super) id: String,
-    pub(super) title: String,
-    pub(super) duration_ms: Option<u64>,
+    pub title: String,
+    pub duration_ms: Option<u64>,
     /// `None` if it is unknown.
-    pub(super) visibility: Option<Visibility>,
-    description: String,
-    tags: Vec<String>,
-    created_at: Option<Timestamp>,
+    pub visibility: Option<Visibility>,
+    pub description: String,
+    pub tags: Vec<String>,
+    pub created_at: Option<Timestamp>,
 }
 
 impl VideoRow {
@@ -50,7 +50,7 @@ impl VideoRow {
 }
 
 /// Returns `None` for other tables. `stems` are the names of the videos' files.
-pub(super) fn rows(table: &Table, stems: &[String]) -> Option<Vec<VideoRow>> {
+pub fn rows(table: &Table, stems: &[String]) -> Option<Vec<VideoRow>> {
     let id = table.named(&ID).or_else(|| table.shaped(is_video_id))?;
     let is_duration =
         |column: &usize| !table.is_numbered(*column) && table.has_shape(*column, |value| value.parse::<u64>().is_ok());
@@ -105,33 +105,4 @@ fn prose_column(table: &Table, known: &[Option<usize>]) -> Option<usize> {
     let is_prose = |text: &str| text.chars().count() > CATEGORY_CHARS_MAX || text.contains(['\n', '.', '!', '?', '。']);
     let mut others = table.columns().filter(|column| !known.contains(&Some(*column)) && !table.is_numbered(*column));
     others.find(|column| table.values(*column).any(is_prose))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn read(text: &str) -> Option<Vec<VideoRow>> {
-        rows(&Table::parse(text), &["Public".to_owned(), "Why_".to_owned()])
-    }
-
-    #[test]
-    fn columns_without_known_names_are_found_by_their_values() {
-        let rows = read(
-            "a,b,c,d,e,f 1,g,h,i,j\n\
-             aaaaaaaaaa1,2000,Kategoria,\"One.\nTwo\",UCx,public,Public,Siri,2024-05-01T00:00:00Z,2024-03-01T00:00:00Z\n\
-             aaaaaaaaaa2,3000,Kategoria,,UCx,public,Why?,Publiczny,2024-01-01T00:00:00Z,\n",
-        );
-        let [first, second] = rows.as_deref().unwrap() else { panic!("{rows:?}") };
-        assert_eq!((first.title.as_str(), first.description.as_str()), ("Public", "One.\nTwo"));
-        assert_eq!(first.visibility, None, "neither the title nor the tag is the privacy");
-        assert_eq!(first.created_at.unwrap().to_string(), "2024-03-01T00:00:00Z");
-        assert_eq!((second.visibility, second.duration_ms), (Some(Visibility::Public), Some(3000)));
-        assert_eq!(second.tags, ["public"]);
-    }
-
-    #[test]
-    fn table_of_texts_is_not_the_table_of_videos() {
-        assert_eq!(read("a,b,c,d\naaaaaaaaaa1,2024-05-01T00:00:00Z,Public,2024-05-01T00:00:00Z"), None);
-    }
 }

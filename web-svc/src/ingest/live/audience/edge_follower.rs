@@ -15,20 +15,20 @@ use crate::ingest::live::run::lock;
 
 const INTERVAL: Duration = Duration::from_millis(100);
 /// The task ends after this time without a viewer. Players ask at least every two seconds.
-const IDLE_MAX: Duration = Duration::from_secs(5);
+pub const IDLE_MAX: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) struct Newest {
-    pub(super) segments: u32,
-    pub(super) is_filler: bool,
+pub struct Newest {
+    pub segments: u32,
+    pub is_filler: bool,
 }
 
 #[derive(Default)]
-pub(super) struct EdgeFollower(Arc<Mutex<State>>);
+pub struct EdgeFollower(pub Arc<Mutex<State>>);
 
 #[derive(Default)]
-struct State {
-    newest: Newest,
+pub struct State {
+    pub newest: Newest,
     asked_at: Option<Instant>,
     /// Becomes true with the first answer of the latest task, and closes when that ends.
     has_answer: Option<watch::Receiver<bool>>,
@@ -36,7 +36,7 @@ struct State {
 
 impl EdgeFollower {
     /// Waits only if there is no task yet. `new_look` then makes its function, which gets the last result and returns the next.
-    pub(super) async fn newest<L, F>(
+    pub async fn newest<L, F>(
         &self,
         tasks: &TaskTracker,
         stop: &CancellationToken,
@@ -75,44 +75,5 @@ async fn follow<F: Future<Output = Newest>>(
         newest = Box::pin(look(newest)).await;
         lock(&state).newest = newest;
         has_answer.send_replace(true);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use futures_util::future::join_all;
-    use tokio::time::sleep;
-
-    use super::*;
-
-    /// Each look takes 300 ms, and finds one more segment.
-    async fn segments(follower: &EdgeFollower, tasks: &TaskTracker) -> u32 {
-        let look = |last: Newest| async move {
-            sleep(Duration::from_millis(300)).await;
-            Newest { segments: last.segments + 1, ..last }
-        };
-        follower.newest(tasks, &CancellationToken::new(), || look).await.segments
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn only_the_first_viewers_wait_for_slow_storage() {
-        let follower = EdgeFollower::default();
-        let tasks = TaskTracker::new();
-        assert_eq!(join_all((0..10).map(|_| segments(&follower, &tasks))).await, [1; 10]);
-        sleep(Duration::from_secs(1)).await;
-        let began = Instant::now();
-        assert_eq!(segments(&follower, &tasks).await, 4);
-        assert_eq!((began.elapsed(), tasks.len()), (Duration::ZERO, 1));
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn storage_rests_until_a_viewer_returns() {
-        let follower = EdgeFollower::default();
-        let tasks = TaskTracker::new();
-        segments(&follower, &tasks).await;
-        sleep(2 * IDLE_MAX).await;
-        assert!(tasks.is_empty());
-        let known = lock(&follower.0).newest.segments;
-        assert_eq!(segments(&follower, &tasks).await, known + 1);
     }
 }

@@ -2,8 +2,8 @@
 //!
 //! Web services do not know each other, so each one asks the storage for the next segment.
 
-mod edge_follower;
-mod viewer_count;
+pub mod edge_follower;
+pub mod viewer_count;
 
 use std::{
     collections::BTreeMap,

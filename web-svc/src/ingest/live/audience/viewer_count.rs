@@ -16,7 +16,7 @@ const REPORT_AGE_MAX: Duration = Duration::from_secs(22);
 const REPORTS_MAX: usize = 200_000;
 
 #[derive(Default)]
-pub(crate) struct ViewerCount {
+pub struct ViewerCount {
     /// The requests for the newest audio segments, and the time of the first one.
     requests: BTreeMap<u32, (u32, Instant)>,
     /// The latest report of each viewer, oldest first.
@@ -25,14 +25,14 @@ pub(crate) struct ViewerCount {
 
 impl ViewerCount {
     /// Notes the request for an audio segment that exists. Every player fetches each one once.
-    pub(crate) fn add_request(&mut self, number: u32) {
+    pub fn add_request(&mut self, number: u32) {
         self.requests.entry(number).or_insert_with(|| (0, Instant::now())).0 += 1;
         if self.requests.len() > RECENT_SEGMENTS {
             self.requests.pop_first();
         }
     }
 
-    pub(crate) fn add_report(&mut self, begins_view: bool) {
+    pub fn add_report(&mut self, begins_view: bool) {
         self.forget_old_reports();
         if !begins_view {
             self.reports.pop_front_if(|at| at.elapsed() >= REPORT_AGE_MIN);
@@ -42,7 +42,7 @@ impl ViewerCount {
         }
     }
 
-    pub(crate) fn total(&mut self) -> u32 {
+    pub fn total(&mut self) -> u32 {
         self.forget_old_reports();
         let recent = self.requests.values().filter(|(_, since)| since.elapsed() < RECENT_TIME);
         recent.map(|(count, _)| *count).fold(u32::try_from(self.reports.len()).unwrap_or(u32::MAX), u32::max)
@@ -50,28 +50,5 @@ impl ViewerCount {
 
     fn forget_old_reports(&mut self) {
         while self.reports.pop_front_if(|at| at.elapsed() > REPORT_AGE_MAX).is_some() {}
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use tokio::time::advance;
-
-    use super::*;
-
-    #[tokio::test(start_paused = true)]
-    async fn viewers_behind_a_cache_count_once_until_they_leave() {
-        let mut count = ViewerCount::default();
-        let mut totals = Vec::new();
-        // Three viewers take turns, so each one reports every 21 s.
-        for turn in 0..10 {
-            if turn < 6 {
-                count.add_request(turn);
-                count.add_report(turn < 3);
-            }
-            totals.push(count.total());
-            advance(Duration::from_secs(7)).await;
-        }
-        assert_eq!(totals, [1, 2, 3, 3, 3, 3, 3, 2, 1, 0]);
     }
 }

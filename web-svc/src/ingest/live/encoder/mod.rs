@@ -4,7 +4,7 @@
 //! frames on a slow machine. The original never depends on it.
 
 mod output;
-mod rhythm;
+pub mod rhythm;
 mod start;
 
 use std::{

@@ -3,7 +3,7 @@
 
 mod append_chunk;
 mod creation;
-mod tus_headers;
+pub mod tus_headers;
 mod tus_protocol;
 mod upload_status;
 mod uploaded_video;

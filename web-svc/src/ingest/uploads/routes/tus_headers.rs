@@ -23,7 +23,7 @@ pub(super) fn text<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a 
 }
 
 /// The value of a header that contains a number of bytes.
-pub(super) fn bytes(headers: &HeaderMap, name: &str) -> Result<Option<u64>, ApiError> {
+pub fn bytes(headers: &HeaderMap, name: &str) -> Result<Option<u64>, ApiError> {
     let wrong = |text: &str| {
         let text: String = text.chars().take(40).collect();
         ApiError::bad_request(format!("The header {name} is `{text}`, but it must be a number of bytes."))
@@ -70,13 +70,13 @@ pub(super) fn concat(headers: &HeaderMap) -> Result<(UploadKind, Vec<VideoId>), 
 }
 
 /// The id in an absolute or relative URL of an upload.
-fn piece(address: &str) -> Option<VideoId> {
+pub fn piece(address: &str) -> Option<VideoId> {
     let (before, id) = address.rsplit_once('/')?;
     if before.ends_with(route::UPLOADS) { id.parse().ok() } else { None }
 }
 
 /// The URL of an upload.
-pub(super) fn location(id: VideoId) -> String {
+pub fn location(id: VideoId) -> String {
     route::UPLOAD.replace("{id}", &id.to_string())
 }
 
@@ -122,41 +122,6 @@ pub(super) fn description(record: &UploadRecord) -> HeaderMap {
 }
 
 /// Formats a time as an HTTP date (RFC 9110, section 5.6.7).
-fn http_date(at: Timestamp) -> String {
+pub fn http_date(at: Timestamp) -> String {
     at.strftime("%a, %d %b %Y %H:%M:%S GMT").to_string()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn times_are_http_dates() {
-        let at: Timestamp = "1994-11-06T08:49:37Z".parse().unwrap();
-        assert_eq!(http_date(at), "Sun, 06 Nov 1994 08:49:37 GMT");
-    }
-
-    #[test]
-    fn upload_urls_are_parsed() {
-        let id = VideoId::generate();
-        for address in [location(id), format!("https://example.org{}", location(id))] {
-            assert_eq!(piece(&address), Some(id), "{address}");
-        }
-        for address in ["", "x", "/api/v1/uploads/", "/api/v1/uploads/x", &format!("/other/{id}")] {
-            assert_eq!(piece(address), None, "{address}");
-        }
-    }
-
-    #[test]
-    fn byte_counts_must_be_plain_digits() {
-        let read = |value: &'static str| {
-            let mut headers = HeaderMap::new();
-            headers.insert(header::UPLOAD_LENGTH, HeaderValue::from_static(value));
-            bytes(&headers, header::UPLOAD_LENGTH)
-        };
-        assert_eq!(read("17").unwrap(), Some(17));
-        for bad in ["", "-1", "+1", "1.5", "0x1", "99999999999999999999"] {
-            assert!(read(bad).is_err(), "{bad}");
-        }
-    }
 }

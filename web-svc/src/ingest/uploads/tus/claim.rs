@@ -264,7 +264,7 @@ impl Claim {
 
 /// Commits the record of a claimed upload. An earlier commit may have succeeded although the journal reported an error.
 /// So the stored record may be newer than `revision`. It has the claim's token until another request claims the upload.
-async fn put_claimed(
+pub async fn put_claimed(
     store: &Store,
     journal: &dyn Journal,
     record: &UploadRecord,
@@ -281,7 +281,7 @@ async fn put_claimed(
     }
 }
 
-async fn put(journal: &dyn Journal, record: &UploadRecord, revision: Revision) -> Result<Revision, JournalError> {
+pub async fn put(journal: &dyn Journal, record: &UploadRecord, revision: Revision) -> Result<Revision, JournalError> {
     journal.commit(Change::new().put(RecordKey::upload(record.id), Expect::At(revision), record)?).await
 }
 
@@ -300,52 +300,4 @@ pub(super) async fn delete_tails(app: &App, id: VideoId, tokens: &[u64]) -> Vec<
 /// Returns true if a commit failed because the record was changed in the meantime.
 pub(super) fn is_conflict(error: &JournalError) -> bool {
     matches!(error, JournalError::Conflict { .. })
-}
-
-#[cfg(test)]
-mod tests {
-    use futures_util::{FutureExt as _, future::BoxFuture};
-    use serde_json::json;
-    use triton_metadata::{journal::SqliteJournal, store::Durability};
-
-    use super::*;
-
-    /// Commits every change, but does not wait until it arrives.
-    struct LaggingJournal(SqliteJournal);
-
-    impl Journal for LaggingJournal {
-        fn commit(&self, change: Change) -> BoxFuture<'_, Result<Revision, JournalError>> {
-            async move { Err(JournalError::Lagging { revision: self.0.commit(change).await? }) }.boxed()
-        }
-
-        fn obstacle(&self) -> Option<String> {
-            None
-        }
-    }
-
-    #[tokio::test]
-    async fn claim_lasts_after_a_commit_without_an_answer_until_another_request_claims_the_upload() {
-        let dir = tempfile::tempdir().unwrap();
-        let store = Store::open(&dir.path().join("catalog.db"), Durability::Full).await.unwrap();
-        let journal = SqliteJournal::new(store.clone());
-        let (id, time) = (VideoId::generate(), "2026-01-02T03:04:05Z");
-        let record = json!({"v": 1, "id": id, "kind": "single", "state": "open", "len_bytes": 100, "offset_bytes": 0,
-            "token": 1, "touched_at": time, "expires_at": time});
-        let mut record: UploadRecord = serde_json::from_value(record).unwrap();
-        let created = Change::new().put(RecordKey::upload(id), Expect::Absent, &record).unwrap();
-        let claimed = journal.commit(created).await.unwrap();
-
-        record.offset_bytes = 10;
-        let lagging = LaggingJournal(journal.clone());
-        put_claimed(&store, &lagging, &record, claimed).await.unwrap_err();
-        record.offset_bytes = 20;
-        let committed = put_claimed(&store, &journal, &record, claimed).await.unwrap();
-        let stored = store.get::<UploadRecord>(&RecordKey::upload(id)).await.unwrap().unwrap();
-        assert_eq!((stored.value.offset_bytes, stored.revision), (20, committed));
-
-        let other = UploadRecord { token: 2, ..record.clone() };
-        put(&journal, &other, committed).await.unwrap();
-        let superseded = put_claimed(&store, &journal, &record, committed).await;
-        assert!(matches!(superseded, Err(TusError::Superseded)), "{superseded:?}");
-    }
 }

@@ -82,7 +82,7 @@ pub(super) fn is_whole(piece: &UploadRecord) -> bool {
 }
 
 /// The ranges of the pieces that remain after the first `skip_bytes` bytes.
-fn remaining_ranges(lengths: &[(VideoId, u64)], skip_bytes: u64) -> Vec<(VideoId, Range<u64>)> {
+pub fn remaining_ranges(lengths: &[(VideoId, u64)], skip_bytes: u64) -> Vec<(VideoId, Range<u64>)> {
     let mut skip_bytes = skip_bytes;
     let mut ranges = Vec::with_capacity(lengths.len());
     for (id, len_bytes) in lengths {
@@ -96,34 +96,9 @@ fn remaining_ranges(lengths: &[(VideoId, u64)], skip_bytes: u64) -> Vec<(VideoId
 }
 
 /// Turns a missing blob into a final error, because retries cannot bring a deleted partial upload back.
-fn piece_error(piece: VideoId, error: RingError) -> TusError {
+pub fn piece_error(piece: VideoId, error: RingError) -> TusError {
     match error {
         RingError::NotFound { .. } | RingError::Deleted { .. } => TusError::Piece { id: piece },
         other => UploadError::Ring(other).into(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use triton_records::VideoRecord;
-
-    use super::*;
-
-    #[test]
-    fn copied_bytes_are_skipped() {
-        let (a, b, c) = (VideoId::generate(), VideoId::generate(), VideoId::generate());
-        let lengths = [(a, 10), (b, 0), (c, 5)];
-        assert_eq!(remaining_ranges(&lengths, 0), [(a, 0..10), (c, 0..5)]);
-        assert_eq!(remaining_ranges(&lengths, 4), [(a, 4..10), (c, 0..5)]);
-        assert_eq!(remaining_ranges(&lengths, 10), [(c, 0..5)]);
-        assert_eq!(remaining_ranges(&lengths, 13), [(c, 3..5)]);
-        assert_eq!(remaining_ranges(&lengths, 15), []);
-    }
-
-    #[test]
-    fn missing_bytes_are_reported_with_the_id_of_their_upload() {
-        let piece = VideoId::generate();
-        let error = piece_error(piece, RingError::Deleted { key: VideoRecord::original_part(piece, 3) });
-        assert_eq!(error.to_string(), format!("The upload {piece} is not a complete partial upload."));
     }
 }

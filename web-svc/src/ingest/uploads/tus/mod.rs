@@ -6,17 +6,17 @@
 //! by a request or by the janitor. Every step can safely be repeated.
 
 mod append;
-mod chunk_checksum;
-mod claim;
+pub mod chunk_checksum;
+pub mod claim;
 mod complete;
-mod concat;
+pub mod concat;
 mod create;
 mod end;
-mod error;
-mod recording;
-mod sweep;
-mod touch;
-mod tus_metadata;
+pub mod error;
+pub mod recording;
+pub mod sweep;
+pub mod touch;
+pub mod tus_metadata;
 
 use std::{future::Future, time::Duration};
 

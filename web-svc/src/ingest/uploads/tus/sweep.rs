@@ -32,7 +32,7 @@ const UPLOADS_PER_ROUND_MAX: u32 = 10_000;
 const STEPS_MAX: usize = 32;
 /// An upload is unattended if its record has not changed for this time. Requests that work on an upload update it more
 /// often.
-const UNATTENDED_AFTER: Duration = Duration::from_secs(60);
+pub const UNATTENDED_AFTER: Duration = Duration::from_secs(60);
 
 /// The revision of each upload and the time at which this process first saw it. Clocks of different
 /// machines are never compared.
@@ -41,7 +41,7 @@ pub struct LastChanges(HashMap<VideoId, (Revision, Instant)>);
 
 impl LastChanges {
     /// Records the current revisions, and returns for how long each upload has been unchanged.
-    fn update(&mut self, uploads: &[Stored<UploadRecord>], now: Instant) -> Vec<Duration> {
+    pub fn update(&mut self, uploads: &[Stored<UploadRecord>], now: Instant) -> Vec<Duration> {
         let mut current = HashMap::with_capacity(uploads.len());
         let unchanged = uploads.iter().map(|Stored { value, revision }| {
             let since = match self.0.get(&value.id) {
@@ -59,7 +59,7 @@ impl LastChanges {
 
 /// The next step for an upload.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Step {
+pub enum Step {
     /// End it, because it has expired.
     End,
     /// Finish it, because all its bytes are available and no request is working on it.
@@ -71,7 +71,7 @@ enum Step {
 }
 
 /// Decides on the next step for an upload, if one is due.
-fn step(record: &UploadRecord, unchanged_for: Duration, now: Timestamp) -> Option<Step> {
+pub fn step(record: &UploadRecord, unchanged_for: Duration, now: Timestamp) -> Option<Step> {
     let is_unattended = unchanged_for >= UNATTENDED_AFTER;
     let can_finish = match record.kind {
         UploadKind::Single => record.is_complete(),
@@ -204,108 +204,5 @@ pub(super) async fn clean_up(app: &App, id: VideoId) -> Result<(), TusError> {
         // Another process is doing the same.
         Err(error) if is_conflict(&error) => Ok(()),
         Err(error) => Err(error.into()),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use jiff::SignedDuration;
-
-    use super::*;
-    use crate::ingest::uploads::tus::touch::TOUCH_EVERY;
-    use triton_api::UnknownFields;
-
-    fn upload(kind: UploadKind, state: UploadState, offset_bytes: u64, left_s: i64) -> UploadRecord {
-        let now = Timestamp::now();
-        UploadRecord {
-            v: 1,
-            id: VideoId::generate(),
-            kind,
-            state,
-            reason: None,
-            refusal: None,
-            hand_in_link: None,
-            hand_in_token_hash: None,
-            len_bytes: 10,
-            is_length_deferred: false,
-            traceparent: None,
-            offset_bytes,
-            token: 1,
-            tail: None,
-            tails: Vec::new(),
-            client: None,
-            owner: None,
-            metadata: String::new(),
-            pieces: Vec::new(),
-            // Written by a machine whose clock is a day behind.
-            touched_at: now - SignedDuration::from_hours(24),
-            expires_at: now + SignedDuration::from_secs(left_s),
-            rest: UnknownFields::new(),
-        }
-    }
-
-    #[test]
-    fn expired_uploads_end_and_complete_ones_are_finished() {
-        use UploadKind::{Final, Partial, Single};
-        use UploadState::{Ended, Finished, Open};
-        const WEEK_S: i64 = 7 * 24 * 3_600;
-        for (kind, state, offset, unchanged_s, left_s, expected) in [
-            (Single, Open, 5, 3_600, 1, None),
-            (Single, Open, 5, 3_600, 0, Some(Step::End)),
-            (Single, Open, 10, 59, 1, None),
-            (Single, Open, 10, 60, 1, Some(Step::Finish)),
-            (Single, Open, 10, 59, 0, None),
-            (Single, Open, 10, 60, 0, Some(Step::Finish)),
-            (Single, Open, 10, 60, -WEEK_S, Some(Step::End)),
-            (Partial, Open, 10, 60, 1, None),
-            (Partial, Open, 10, 60, 0, Some(Step::End)),
-            (Final, Open, 5, 60, 1, Some(Step::Finish)),
-            (Final, Open, 5, 60, 0, Some(Step::End)),
-            (Single, Finished, 10, 60, 1, None),
-            (Single, Finished, 10, 60, 0, Some(Step::CleanUp)),
-            (Single, Ended, 5, 60, 0, Some(Step::CleanUp)),
-        ] {
-            let record = upload(kind, state, offset, left_s);
-            let step = step(&record, Duration::from_secs(unchanged_s), Timestamp::now());
-            assert_eq!(step, expected, "{kind:?} {state:?} {offset} {unchanged_s} {left_s}");
-        }
-    }
-
-    #[test]
-    fn only_silent_recordings_are_finished_without_their_length() {
-        use UploadKind::{Partial, Single};
-        for (kind, metadata, is_length_deferred, unchanged_s, left_s, expected) in [
-            (Single, "recording", true, 299, 1, None),
-            (Single, "recording", true, 300, 1, Some(Step::FinishRecording)),
-            (Single, "title YQ==,Recording MQ==", true, 300, 1, Some(Step::FinishRecording)),
-            (Single, "recording", true, 299, 0, None),
-            (Single, "recording", true, 300, 0, Some(Step::FinishRecording)),
-            (Single, "recording", false, 300, 1, None),
-            (Single, "recordings,title recording", true, 300, 1, None),
-            (Partial, "recording", true, 300, 1, None),
-        ] {
-            let record = upload(kind, UploadState::Open, 5, left_s);
-            let record = UploadRecord { metadata: metadata.to_owned(), is_length_deferred, ..record };
-            let step = step(&record, Duration::from_secs(unchanged_s), Timestamp::now());
-            assert_eq!(step, expected, "{kind:?} {metadata} {is_length_deferred} {unchanged_s} {left_s}");
-        }
-    }
-
-    #[test]
-    fn unchanged_time_starts_when_a_revision_is_first_seen() {
-        let record = upload(UploadKind::Single, UploadState::Open, 10, 3_600);
-        let (mut last_changes, start) = (LastChanges::default(), Instant::now());
-        let mut seen = |revision, after_s| {
-            let upload = Stored { value: record.clone(), revision: Revision::new(revision) };
-            last_changes.update(&[upload], start + Duration::from_secs(after_s))[0].as_secs()
-        };
-        assert_eq!([seen(1, 0), seen(1, 59), seen(1, 61)], [0, 59, 61]);
-        // The record was updated.
-        assert_eq!([seen(2, 62), seen(2, 70)], [0, 8]);
-    }
-
-    #[test]
-    fn touches_are_frequent_enough() {
-        assert!(UNATTENDED_AFTER >= 3 * TOUCH_EVERY);
     }
 }

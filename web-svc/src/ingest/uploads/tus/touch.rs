@@ -15,7 +15,7 @@ use crate::app::App;
 
 /// The longest time between two updates while a process works on an upload. The janitor waits several times longer, so
 /// a single failed commit does no harm.
-pub(super) const TOUCH_EVERY: Duration = Duration::from_secs(15);
+pub const TOUCH_EVERY: Duration = Duration::from_secs(15);
 
 /// Works on an upload without a claim, and updates its record meanwhile.
 pub(super) async fn with_touches<T>(app: &App, id: VideoId, work: impl Future<Output = T>) -> T {
@@ -28,7 +28,7 @@ pub(super) async fn with_touches<T>(app: &App, id: VideoId, work: impl Future<Ou
 }
 
 /// Runs `act` once every `period` until `work` is done.
-async fn repeat_during<T, F: Future<Output = ()>>(
+pub async fn repeat_during<T, F: Future<Output = ()>>(
     period: Duration,
     act: impl Fn() -> F,
     work: impl Future<Output = T>,
@@ -46,7 +46,7 @@ async fn repeat_during<T, F: Future<Output = ()>>(
     }
 }
 
-async fn touch(app: &App, id: VideoId) -> Result<(), TusError> {
+pub async fn touch(app: &App, id: VideoId) -> Result<(), TusError> {
     let key = RecordKey::upload(id);
     let Some(Stored { value: record, revision }) = app.store.get::<UploadRecord>(&key).await? else { return Ok(()) };
     if record.state != UploadState::Open {
@@ -58,21 +58,5 @@ async fn touch(app: &App, id: VideoId) -> Result<(), TusError> {
         // Another change has updated the record, which serves the same purpose.
         Err(error) if is_conflict(&error) => Ok(()),
         Err(error) => Err(error.into()),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use tokio::sync::Semaphore;
-
-    use super::*;
-
-    #[tokio::test]
-    async fn touch_is_repeated_until_the_work_is_done() {
-        let touches = Semaphore::new(0);
-        let touch = || async { touches.add_permits(1) };
-        // This work ends only after three updates.
-        let work = async { touches.acquire_many(3).await.is_ok() };
-        assert!(repeat_during(Duration::from_millis(1), touch, work).await);
     }
 }

@@ -12,7 +12,7 @@ use tokio::net::{TcpListener, TcpStream};
 
 /// The connections of this network namespace, with the user of each socket. This path also works if other parts of
 /// `/proc` are hidden.
-const CONNECTIONS: &str = "/proc/self/net/tcp";
+pub const CONNECTIONS: &str = "/proc/self/net/tcp";
 /// The number of attempts to find a connection. The kernel may omit a line if the table changes while it is read.
 const ATTEMPTS_MAX: u32 = 3;
 
@@ -42,7 +42,7 @@ impl Listener for OwnUser {
     }
 }
 
-async fn is_own(stream: &TcpStream, peer: SocketAddr) -> io::Result<bool> {
+pub async fn is_own(stream: &TcpStream, peer: SocketAddr) -> io::Result<bool> {
     let (SocketAddr::V4(ours), SocketAddr::V4(theirs)) = (stream.local_addr()?, peer) else { return Ok(false) };
     let checked = tokio::task::spawn_blocking(move || {
         for _ in 0..ATTEMPTS_MAX {
@@ -56,7 +56,7 @@ async fn is_own(stream: &TcpStream, peer: SocketAddr) -> io::Result<bool> {
 }
 
 /// The user of the socket at `from` that is connected to `to`.
-fn user_of(connections: &str, from: SocketAddrV4, to: SocketAddrV4) -> Option<u32> {
+pub fn user_of(connections: &str, from: SocketAddrV4, to: SocketAddrV4) -> Option<u32> {
     let ends = format!(" {} {} ", in_table(from), in_table(to));
     let line = connections.lines().find(|line| line.contains(&ends))?;
     line.split_ascii_whitespace().nth(7)?.parse().ok()
@@ -73,22 +73,4 @@ fn warn_once(error: &io::Error) {
     WARNED.call_once(|| {
         tracing::warn!(%error, "cannot identify the user of a connection: other users may read originals that ffmpeg reads");
     });
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[tokio::test]
-    async fn user_of_a_connection_is_found() {
-        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let _client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
-        let (stream, peer) = listener.accept().await.unwrap();
-        assert!(is_own(&stream, peer).await.unwrap());
-        let table = fs::read_to_string(CONNECTIONS).unwrap();
-        let (SocketAddr::V4(ours), SocketAddr::V4(theirs)) = (stream.local_addr().unwrap(), peer) else { panic!() };
-        let user = rustix::process::geteuid().as_raw();
-        assert_eq!(user_of(&table, theirs, ours), Some(user));
-        assert_eq!(user_of(&table, theirs, theirs), None);
-    }
 }

@@ -6,7 +6,7 @@ mod early_media;
 pub(crate) mod from_memory;
 pub(crate) mod media;
 pub(crate) mod zip_routes;
-pub(crate) mod zip_stream;
+pub mod zip_stream;
 
 use triton_http::routes;
 use utoipa_axum::router::OpenApiRouter;

@@ -151,14 +151,14 @@ fn options(time: Timestamp, len_bytes: u64) -> SimpleFileOptions {
 }
 
 /// Names files after their titles. No two names differ only in case, which many file systems ignore.
-struct Names {
+pub struct Names {
     /// The length of the number before each name, if there is one.
-    digits: Option<usize>,
-    taken: HashSet<String>,
+    pub digits: Option<usize>,
+    pub taken: HashSet<String>,
 }
 
 impl Names {
-    fn of(&mut self, video: &VideoRecord, file: &DownloadFile) -> String {
+    pub fn of(&mut self, video: &VideoRecord, file: &DownloadFile) -> String {
         let is_extension =
             |text: &&str| (1..=5).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_alphanumeric());
         let extension = file.name.rsplit_once('.').map(|(_, extension)| extension).filter(is_extension);
@@ -191,32 +191,5 @@ pub(crate) fn plain_name(title: &str) -> String {
         format!("_{name}")
     } else {
         name.to_owned()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-
-    use serde_json::json;
-    use triton_testkit::patched;
-
-    use super::*;
-
-    #[test]
-    fn names_stay_in_the_folder_and_differ() {
-        let mut names = Names { digits: None, taken: HashSet::new() };
-        for (title, file, name) in [
-            ("../../etc/passwd", "a.mp4", "_.._etc_passwd.mp4"),
-            ("Why? Übung 1", "a.MOV", "Why_ Übung 1.MOV"),
-            ("why: übung 1", "a.mov", "why_ übung 1 (2).mov"),
-            ("..", "a./../x", "_"),
-            ("NUL", "a.mp4", "_NUL.mp4"),
-        ] {
-            let video = patched(
-                &VideoRecord::uploading(VideoId::generate(), None, file, Timestamp::now()),
-                json!({"title": title.to_owned()}),
-            );
-            assert_eq!(names.of(&video, &DownloadFile::original(&video)), name);
-        }
     }
 }

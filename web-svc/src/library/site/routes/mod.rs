@@ -1,8 +1,8 @@
 //! The routes for the settings of the site, the web page, and the previews that other sites show.
 
-mod link_preview;
-mod oembed;
-pub(crate) mod page;
+pub mod link_preview;
+pub mod oembed;
+pub mod page;
 mod site_routes;
 
 use triton_http::routes;

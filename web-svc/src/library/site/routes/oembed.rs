@@ -155,7 +155,7 @@ fn small_size((width, height): (u32, u32)) -> (u32, u32) {
 }
 
 /// The path in a page's address, without its first slash.
-fn page_path(address: &str) -> Option<&str> {
+pub fn page_path(address: &str) -> Option<&str> {
     let (_, rest) = address.split_once("://")?;
     let (_, path) = rest.split_once('/')?;
     path.split(['?', '#']).next()
@@ -163,7 +163,7 @@ fn page_path(address: &str) -> Option<&str> {
 
 /// The parameters of the address that the player gets. `autoplay` is not among them, because anybody may paste an
 /// address into a forum.
-fn player_query(address: &str) -> Option<String> {
+pub fn player_query(address: &str) -> Option<String> {
     let address = url::Url::parse(address).ok()?;
     let fragment = url::form_urlencoded::parse(address.fragment().unwrap_or_default().as_bytes());
     let value_of = |names: &[&str]| {
@@ -185,7 +185,7 @@ fn is_time(text: &str) -> bool {
 }
 
 /// The largest size with the same proportions that is within the limits.
-fn fitted((width, height): (u32, u32), width_max: Option<u32>, height_max: Option<u32>) -> (u32, u32) {
+pub fn fitted((width, height): (u32, u32), width_max: Option<u32>, height_max: Option<u32>) -> (u32, u32) {
     let (width, height) = (u64::from(width.max(1)), u64::from(height.max(1)));
     let fitted_width = u64::from(width_max.unwrap_or(u32::MAX)).min(width);
     let fitted_width = fitted_width.min(u64::from(height_max.unwrap_or(u32::MAX)) * width / height).max(1);
@@ -193,49 +193,10 @@ fn fitted((width, height): (u32, u32), width_max: Option<u32>, height_max: Optio
     (size(fitted_width), size(fitted_width * height / width))
 }
 
-fn player(address: &str, title: &str, width: u32, height: u32) -> String {
+pub fn player(address: &str, title: &str, width: u32, height: u32) -> String {
     let (address, title) = (quick_xml::escape::escape(address), quick_xml::escape::escape(title));
     format!(
         "<iframe src=\"{address}\" title=\"{title}\" width=\"{width}\" height=\"{height}\" frameborder=\"0\" \
          allow=\"autoplay; fullscreen; picture-in-picture\" allowfullscreen></iframe>"
     )
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn path_of_a_page_has_no_query() {
-        assert_eq!(page_path("http://127.0.0.1:8080/v/abc?t=3"), Some("v/abc"));
-        assert_eq!(page_path("https://a.example/embed/abc#t=3"), Some("embed/abc"));
-        assert_eq!(page_path("v/abc"), None);
-    }
-
-    #[test]
-    fn player_starts_at_the_time_of_the_address() {
-        let start = |end: &str| player_query(&format!("https://a.example/v/x{end}"));
-        for (end, time) in [("?t=83", "83"), ("?q=a&start=1m23s", "1m23s"), ("#t=1:23", "1:23"), ("?t=1%3A23", "1:23")]
-        {
-            assert_eq!(start(end), Some(format!("t={time}")), "{end}");
-        }
-        assert_eq!([start(""), start("?t="), start("?t=%22%3E")], [None, None, None]);
-    }
-
-    #[test]
-    fn player_gets_only_valid_parameters_of_the_address() {
-        let query = |pairs: &str| player_query(&format!("https://a.example/v/x?{pairs}"));
-        assert_eq!(query("muted=1&loop=1&end=1:30&t=5").as_deref(), Some("t=5&end=1:30&loop=1&muted=1"));
-        assert_eq!(query("muted=0&loop=%22&end=5%26autoplay=1&autoplay=1"), None);
-    }
-
-    #[test]
-    fn player_keeps_its_proportions_within_the_limits() {
-        assert_eq!(fitted((1920, 1080), None, None), (1920, 1080));
-        assert_eq!(fitted((1920, 1080), Some(640), None), (640, 360));
-        assert_eq!(fitted((1920, 1080), Some(640), Some(180)), (320, 180));
-        assert_eq!(fitted((0, 0), Some(0), Some(0)), (1, 1));
-        let html = player("https://a/embed/x", "\"><script>", 1, 1);
-        assert!(!html.contains("<script>"), "{html}");
-    }
 }

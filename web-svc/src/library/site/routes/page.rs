@@ -124,7 +124,7 @@ fn policy_for(app: &App, frames: &[String]) -> HeaderMap {
 }
 
 /// Removes punctuation after an id or a token. Mail programs and chats take it from the sentence around a link.
-fn without_punctuation(path: &str) -> Option<&str> {
+pub fn without_punctuation(path: &str) -> Option<&str> {
     let folder = ["/v/", "/c/", "/s/", "/cs/", "/live/", "/l/", "/hand-in/", "/invite/", "/password/"]
         .into_iter()
         .find(|folder| path.starts_with(folder))?;
@@ -153,7 +153,7 @@ async fn with_tags(app: &App, path: &str, index: &[u8], request: &HeaderMap) -> 
 
 /// Returns true if the page shows nothing but a player at this path. At every other one, it may show its menu, and
 /// another site could trick people into using that.
-fn is_embed(path: &str) -> bool {
+pub fn is_embed(path: &str) -> bool {
     let Some(name) = path.strip_prefix("/embed/") else { return false };
     match name.split_once('/') {
         Some(("s" | "cs", token)) => token.len() == 32 && token.bytes().all(|byte| byte.is_ascii_hexdigit()),
@@ -196,33 +196,4 @@ fn answer(
     }
     let media_type = mime_guess::from_path(file).first_or_octet_stream().to_string();
     (headers, [(header::CONTENT_TYPE, media_type)], content).into_response()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn punctuation_after_a_link_is_removed() {
-        for end in [".", ").", ",", "!", "%3E", "%22", "%E3%80%82", "%C2%BB.", "%20"] {
-            assert_eq!(without_punctuation(&format!("/v/a-B_1{end}")), Some("/v/a-B_1"), "{end}");
-        }
-        assert_eq!(without_punctuation("/s/0f."), Some("/s/0f"));
-        for other in ["/v/abc", "/v/abc/", "/v/abc/edit", "/v/a.b", "/v/.", "/v/a%2D", "/assets/a.js", "/v/a%FF"] {
-            assert_eq!(without_punctuation(other), None, "{other}");
-        }
-    }
-
-    #[test]
-    fn only_players_may_be_shown_in_frames() {
-        let (id, token) = (VideoId::generate(), "0123456789abcdef0123456789abcdef");
-        assert!(is_embed(&format!("/embed/{id}")) && is_embed(&format!("/embed/s/{token}")));
-        for other in ["/", "/embed/", "/embed/%FF", "/embed/x", "/embed/s/x", "/embed/assets/../", "/s/x"] {
-            assert!(!is_embed(other), "{other}");
-        }
-        for other in [format!("//embed/{id}"), format!("/embed/{id}/y"), format!("/v/{id}"), format!("/embed/{token}")]
-        {
-            assert!(!is_embed(&other), "{other}");
-        }
-    }
 }

@@ -1,13 +1,13 @@
 //! The routes for videos, with their posters, captions, slides, edits and watch positions.
 
-mod captions;
+pub mod captions;
 mod edits;
 mod history_routes;
 pub(crate) mod posters;
 mod selection_routes;
 mod slide_routes;
 mod video_events;
-pub(crate) mod video_list;
+pub mod video_list;
 mod video_routes;
 
 use triton_http::routes;

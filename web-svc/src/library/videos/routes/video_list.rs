@@ -159,7 +159,7 @@ pub(crate) fn page_limit(requested: Option<u32>) -> Result<u32, ApiError> {
 }
 
 /// The language that the client names first.
-pub(crate) fn language(headers: &HeaderMap) -> Option<Language> {
+pub fn language(headers: &HeaderMap) -> Option<Language> {
     let languages = headers.get(header::ACCEPT_LANGUAGE)?.to_str().ok()?;
     languages.split([',', ';']).next()?.trim().parse().ok()
 }
@@ -176,20 +176,5 @@ pub(crate) fn position(cursor: &str, sort: VideoSort) -> Result<VideoPosition, A
             Ok(VideoPosition { key: key.to_owned(), id: id.to_owned() })
         }
         _ => Err(ApiError::bad_request("The cursor is invalid for this sort order. Start again without a cursor.")),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use http::HeaderValue;
-
-    use super::*;
-
-    #[test]
-    fn first_language_of_the_client_counts() {
-        for (languages, expected) in [("sv-SE,sv;q=0.9,en;q=0.8", Some("sv-SE")), ("cs;q=1", Some("cs")), ("*", None)] {
-            let headers = HeaderMap::from_iter([(header::ACCEPT_LANGUAGE, HeaderValue::from_static(languages))]);
-            assert_eq!(language(&headers).as_ref().map(Language::as_str), expected);
-        }
     }
 }

@@ -3,7 +3,7 @@
 //! Each pause writes a small record. About once a day, the leader packs these into the person's history. Records have the time of
 //! the original, so cuts change none of them.
 
-mod position_writer;
+pub mod position_writer;
 
 use std::cmp::Reverse;
 
@@ -22,7 +22,7 @@ pub(crate) use self::position_writer::PositionWriter;
 use crate::{app::App, library::access::visible_video};
 
 /// The number of positions that a history keeps. As many again can wait to be packed.
-const POSITIONS_MAX: usize = 500;
+pub const POSITIONS_MAX: usize = 500;
 /// The number of positions that are read. Two services that save at the same time can exceed the limit for a moment.
 const POSITIONS_READ_MAX: u32 = 600;
 /// The number of old positions that one change deletes.
@@ -30,14 +30,14 @@ const OLD_POSITIONS_PER_CHANGE: u32 = 100;
 
 /// A video that a person has watched.
 #[derive(Debug)]
-pub(crate) struct Watched {
-    pub(crate) video: VideoRecord,
-    pub(crate) position: PositionRecord,
+pub struct Watched {
+    pub video: VideoRecord,
+    pub position: PositionRecord,
 }
 
 impl Watched {
     /// Returns true if the person has begun to watch the video and has not reached its end.
-    pub(crate) fn is_unfinished(&self) -> bool {
+    pub fn is_unfinished(&self) -> bool {
         let Some(published) = &self.video.published else { return false };
         // Half a minute is a beginning even in a film of two hours.
         let begun_ms = (published.duration_ms / 20).min(30_000);
@@ -77,7 +77,7 @@ pub(crate) async fn save(
 
 /// The videos to forget so that `kept` remain: first those that no longer exist, then those watched longest ago.
 /// `watched` begins with the last watched one.
-async fn surplus(store: &Store, mut watched: Vec<VideoId>, kept: usize) -> Result<Vec<VideoId>, StoreError> {
+pub async fn surplus(store: &Store, mut watched: Vec<VideoId>, kept: usize) -> Result<Vec<VideoId>, StoreError> {
     if watched.len() <= kept {
         return Ok(Vec::new());
     }
@@ -201,50 +201,4 @@ fn merged(
 ) -> Vec<(VideoId, PositionRecord)> {
     history.merge(unpacked.into_iter().map(|(id, position)| (id, position.value)).collect());
     history.positions
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-    use triton_metadata::{
-        journal::{Journal as _, SqliteJournal},
-        store::Durability,
-    };
-
-    use super::*;
-
-    #[tokio::test]
-    async fn deleted_videos_are_forgotten_first() {
-        let dir = tempfile::tempdir().unwrap();
-        let store = Store::open(&dir.path().join("catalog.db"), Durability::Full).await.unwrap();
-        let journal = SqliteJournal::new(store.clone());
-        let mut watched: Vec<VideoId> = (0..POSITIONS_MAX).map(|_| VideoId::generate()).collect();
-        for ids in watched.chunks(100) {
-            let put =
-                |change: Change, id: &VideoId| change.put_imported(RecordKey::video(*id), Expect::Absent, &json!({}));
-            journal.commit(ids.iter().try_fold(Change::new(), put).unwrap()).await.unwrap();
-        }
-        let oldest = watched[POSITIONS_MAX - 1];
-        assert_eq!(surplus(&store, watched.clone(), POSITIONS_MAX - 1).await.unwrap(), [oldest]);
-        assert_eq!(surplus(&store, watched[1..].to_vec(), POSITIONS_MAX - 1).await.unwrap(), []);
-        watched[3] = VideoId::generate();
-        assert_eq!(surplus(&store, watched.clone(), POSITIONS_MAX - 1).await.unwrap(), [watched[3]]);
-    }
-
-    #[test]
-    fn unfinished_videos_are_between_beginning_and_end() {
-        let is_unfinished = |position_ms: u64, duration_ms: u64| {
-            let video = json!({"v": 1, "id": VideoId::generate(), "title": "t", "description": "", "visibility": "public",
-                "state": "ready", "created_at": "2026-01-02T03:04:05Z", "generation": 1,
-                "original": {"len_bytes": 1, "file_name": "f"}, "published": {"generation": 1, "width": 1, "height": 1,
-                "duration_ms": duration_ms, "renditions": [], "poster": false, "storyboard": false}});
-            let position = PositionRecord { v: 1, position_ms, watched_at: Timestamp::UNIX_EPOCH };
-            Watched { video: serde_json::from_value(video).unwrap(), position }.is_unfinished()
-        };
-        let minutes = |minutes: u64| minutes * 60_000;
-        assert!(!is_unfinished(1000, minutes(1)) && is_unfinished(3000, minutes(1)));
-        assert!(is_unfinished(57_000, minutes(1)) && !is_unfinished(58_000, minutes(1)));
-        assert!(is_unfinished(minutes(1), minutes(120)), "a minute of a film");
-        assert!(!is_unfinished(minutes(115), minutes(120)));
-    }
 }

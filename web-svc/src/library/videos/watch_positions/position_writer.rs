@@ -32,17 +32,17 @@ const QUEUED_MAX: usize = 4096;
 /// Players repeat the position when a paused viewer leaves. This is saved only once.
 const REPEATED_WITHIN: Duration = Duration::from_secs(60);
 
-pub(super) struct NewPosition {
-    pub(super) person: UserId,
-    pub(super) video: VideoId,
-    pub(super) position: PositionRecord,
+pub struct NewPosition {
+    pub person: UserId,
+    pub video: VideoId,
+    pub position: PositionRecord,
 }
 
 type Queued = (NewPosition, oneshot::Sender<Result<(), ApiError>>);
 
 /// Cloning is cheap.
 #[derive(Clone)]
-pub(crate) struct PositionWriter {
+pub struct PositionWriter {
     queue: mpsc::Sender<Queued>,
     /// The request that holds the lock commits for all waiting ones.
     committer: Arc<Mutex<Committer>>,
@@ -58,7 +58,7 @@ struct Committer {
 }
 
 impl PositionWriter {
-    pub(crate) fn new(store: Store, journal: Arc<dyn Journal>) -> Self {
+    pub fn new(store: Store, journal: Arc<dyn Journal>) -> Self {
         let (sender, queue) = mpsc::channel(QUEUED_MAX);
         let committer = Committer { store, journal, queue, due_at: Instant::now(), only_person: None };
         Self { queue: sender, committer: Arc::new(Mutex::new(committer)) }
@@ -71,7 +71,7 @@ impl PositionWriter {
 
     /// # Cancel safety
     /// A queued position is still committed, and so are the others of its batch.
-    pub(super) async fn save(&self, tasks: &TaskTracker, new: NewPosition) -> Result<(), ApiError> {
+    pub async fn save(&self, tasks: &TaskTracker, new: NewPosition) -> Result<(), ApiError> {
         let (reply, mut outcome) = oneshot::channel();
         self.queue.reserve().await.map_err(ApiError::internal)?.send((new, reply));
         let committer = Arc::clone(&self.committer);
@@ -156,62 +156,5 @@ impl Committer {
             }
         }
         Ok(Some(surplus(&self.store, others.into_iter().map(|(id, _)| id).collect(), POSITIONS_MAX - 1).await?))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use futures_util::future::join_all;
-    use triton_metadata::{journal::SqliteJournal, store::Durability};
-
-    use super::*;
-
-    async fn open(dir: &tempfile::TempDir) -> Store {
-        Store::open(&dir.path().join("catalog.db"), Durability::Full).await.unwrap()
-    }
-
-    /// Saves the positions 0, 1 and so on at once. Returns the number of acknowledged ones.
-    async fn save(store: &Store, person: UserId, videos: &[VideoId]) -> usize {
-        let writer = PositionWriter::new(store.clone(), Arc::new(SqliteJournal::new(store.clone())));
-        let tasks = TaskTracker::new();
-        let saves = videos.iter().zip(0..).map(|(&video, position_ms)| {
-            let position = PositionRecord { v: 1, position_ms, watched_at: jiff::Timestamp::now() };
-            writer.save(&tasks, NewPosition { person, video, position })
-        });
-        join_all(saves).await.into_iter().flatten().count()
-    }
-
-    #[tokio::test]
-    async fn hundred_positions_need_two_commits() {
-        let dir = tempfile::tempdir().unwrap();
-        let store = open(&dir).await;
-        let videos: Vec<_> = (0..100).map(|_| VideoId::generate()).collect();
-        assert_eq!(save(&store, UserId::LOCAL, &videos).await, 100);
-        assert_eq!(store.unpacked_positions(UserId::LOCAL, 200).await.unwrap().len(), 100);
-        assert_eq!(store.revision().await.unwrap().get(), 2);
-    }
-
-    #[tokio::test]
-    async fn last_position_in_a_batch_wins() {
-        let dir = tempfile::tempdir().unwrap();
-        let store = open(&dir).await;
-        assert_eq!(save(&store, UserId::LOCAL, &[VideoId::generate(); 3]).await, 3);
-        assert_eq!(store.unpacked_positions(UserId::LOCAL, 9).await.unwrap()[0].1.value.position_ms, 2);
-    }
-
-    #[tokio::test]
-    async fn failed_batch_is_not_acknowledged() {
-        let dir = tempfile::tempdir().unwrap();
-        let store = open(&dir).await;
-        store.close().await;
-        assert_eq!(save(&store, UserId::LOCAL, &[VideoId::generate(); 3]).await, 0);
-    }
-
-    #[tokio::test]
-    async fn removed_person_gets_no_record() {
-        let dir = tempfile::tempdir().unwrap();
-        let store = open(&dir).await;
-        save(&store, UserId::generate(), &[VideoId::generate()]).await;
-        assert_eq!(store.revision().await.unwrap().get(), 0);
     }
 }

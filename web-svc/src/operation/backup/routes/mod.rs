@@ -1,7 +1,7 @@
 //! The routes for backups and restores.
 
 mod backup_routes;
-mod restore_routes;
+pub mod restore_routes;
 
 use triton_http::routes;
 use utoipa_axum::router::OpenApiRouter;

@@ -172,7 +172,7 @@ async fn check_empty(app: &App) -> Result<(), ApiError> {
 }
 
 /// The blobs in the body of a request; `None` unless all of it matches its list.
-fn split_batch(mut body: Bytes) -> Option<Vec<(BlobKey, Bytes)>> {
+pub fn split_batch(mut body: Bytes) -> Option<Vec<(BlobKey, Bytes)>> {
     let line = body.split_to(body.iter().position(|byte| *byte == b'\n')? + 1);
     let sums = serde_json::from_slice::<Vec<BlobSum>>(&line).ok().filter(|sums| sums.len() <= BATCH_BLOBS_MAX)?;
     let blobs = sums.into_iter().map(|BlobSum { key, len_bytes, blake3 }| {
@@ -192,36 +192,5 @@ async fn write(app: &App, (key, content): (BlobKey, Bytes)) -> Result<(), ApiErr
             Err(ApiError::new(ProblemType::Conflict, detail))
         }
         written => Ok(written.map(drop)?),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use proptest::prelude::*;
-
-    use super::*;
-
-    proptest! {
-        #![proptest_config(ProptestConfig { rng_seed: prop::test_runner::RngSeed::Fixed(1), ..ProptestConfig::default() })]
-
-        #[test]
-        fn batch_is_accepted_only_with_its_exact_contents(
-            contents in prop::collection::vec(prop::collection::vec(any::<u8>(), 1..40), 1..5),
-            place: prop::sample::Index,
-        ) {
-            let sum = |content: &Vec<u8>| BlobSum {
-                key: "v/a".parse().unwrap(), len_bytes: content.len() as u64, blake3: BlobHash::of(content),
-            };
-            let list = serde_json::to_vec(&contents.iter().map(sum).collect::<Vec<_>>()).unwrap();
-            let body = [&list, &b"\n"[..], &contents.concat()].concat();
-            let blobs = split_batch(body.clone().into()).unwrap();
-            prop_assert_eq!(blobs.iter().map(|(_, content)| content.to_vec()).collect::<Vec<_>>(), contents.clone());
-
-            let mut flipped = body.clone();
-            flipped[list.len() + 1 + place.index(contents.concat().len())] ^= 1;
-            for wrong in [flipped, body[..place.index(body.len())].to_vec(), [&body[..], b"x"].concat()] {
-                prop_assert!(split_batch(wrong.into()).is_none());
-            }
-        }
     }
 }

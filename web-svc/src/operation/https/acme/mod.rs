@@ -5,7 +5,7 @@
 //! The leader has no special role, because it may run without HTTPS.
 
 mod order;
-mod renewal_window;
+pub mod renewal_window;
 
 use std::{path::Path, sync::Arc, time::Duration};
 
@@ -57,9 +57,9 @@ struct AcmeRecord {
 }
 
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-struct Issued {
-    chain_pem: String,
-    key_pem: String,
+pub struct Issued {
+    pub chain_pem: String,
+    pub key_pem: String,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -106,7 +106,7 @@ pub(crate) async fn order_now(
 }
 
 /// The time from one attempt to the next. A certificate that is about to end gets further attempts before it does.
-fn pause(earlier_attempts: usize, remaining: Option<SignedDuration>) -> SignedDuration {
+pub fn pause(earlier_attempts: usize, remaining: Option<SignedDuration>) -> SignedDuration {
     let usual = SignedDuration::from_mins(PAUSE_MINUTES[earlier_attempts.min(PAUSE_MINUTES.len() - 1)]);
     match remaining.filter(SignedDuration::is_positive) {
         Some(remaining) => usual.min((remaining / 4).max(SignedDuration::from_hours(1))),
@@ -238,17 +238,5 @@ impl Acme {
             Ok((Some(result), Some(Change::new().put(key, expect, &record)?)))
         })
         .await
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn pauses_grow_to_a_day_unless_the_certificate_is_about_to_end() {
-        for (hours_left, expected_hours) in [(None, 24), (Some(700), 24), (Some(20), 5), (Some(2), 1), (Some(-1), 24)] {
-            assert_eq!(pause(50, hours_left.map(SignedDuration::from_hours)).as_hours(), expected_hours);
-        }
     }
 }

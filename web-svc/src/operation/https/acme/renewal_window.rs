@@ -26,7 +26,7 @@ pub(super) async fn wanted_time(acme: &Acme, account: Value, issued: &Issued) ->
 }
 
 /// The name under which the authority knows a certificate.
-pub(super) fn identifier(issued: &Issued) -> Option<CertificateIdentifier<'static>> {
+pub fn identifier(issued: &Issued) -> Option<CertificateIdentifier<'static>> {
     let certificate = issued.parse().ok()?;
     let leaf = certificate.leaf();
     let mut serial = leaf.serial_number().to_bn().ok()?.to_vec();
@@ -38,24 +38,4 @@ pub(super) fn identifier(issued: &Issued) -> Option<CertificateIdentifier<'stati
         authority_key_identifier: BASE64_URL_SAFE_NO_PAD.encode(leaf.authority_key_id()?.as_slice()).into(),
         serial: BASE64_URL_SAFE_NO_PAD.encode(serial).into(),
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use rcgen::{CertificateParams, KeyIdMethod, KeyPair};
-
-    use super::*;
-
-    #[test]
-    fn serial_number_keeps_its_sign() {
-        for (serial, expected) in [(vec![0x01, 0x02], "AQID.AQI"), (vec![0x80, 0x02], "AQID.AIAC")] {
-            let key = KeyPair::generate().unwrap();
-            let mut params = CertificateParams::default();
-            params.serial_number = Some(serial.into());
-            params.key_identifier_method = KeyIdMethod::PreSpecified(vec![1, 2, 3]);
-            params.use_authority_key_identifier_extension = true;
-            let issued = Issued { chain_pem: params.self_signed(&key).unwrap().pem(), key_pem: key.serialize_pem() };
-            assert_eq!(identifier(&issued).unwrap().to_string(), expected);
-        }
-    }
 }

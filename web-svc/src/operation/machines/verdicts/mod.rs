@@ -2,16 +2,12 @@
 
 mod absence_findings;
 mod bucket_findings;
-mod certificate_findings;
+pub mod certificate_findings;
 mod findings;
-mod placement_findings;
-#[cfg(test)]
-mod sample;
-pub(super) mod space;
+pub mod placement_findings;
+pub mod space;
 mod storage;
 mod switch_off;
-#[cfg(test)]
-mod tests;
 
 use std::collections::BTreeMap;
 
@@ -37,65 +33,65 @@ use crate::messages::mail::trouble::Trouble;
 
 /// Everything that the verdicts depend on.
 #[derive(Debug, Clone)]
-pub(super) struct Facts {
-    pub(super) now: Timestamp,
-    pub(super) survey: Survey,
+pub struct Facts {
+    pub now: Timestamp,
+    pub survey: Survey,
     /// The storage in S3. With it, the survey has no nodes and no partitions.
-    pub(super) bucket: Option<BucketStatus>,
+    pub bucket: Option<BucketStatus>,
     /// The machine of each node.
-    pub(super) hosts: BTreeMap<NodeId, Host>,
+    pub hosts: BTreeMap<NodeId, Host>,
     /// The names that administrators have chosen.
-    pub(super) names: BTreeMap<NodeId, String>,
-    pub(super) rebalance: Rebalance,
-    pub(super) services: Services,
-    pub(super) queue: VideoQueue,
-    pub(super) history: Vec<SpaceSample>,
-    pub(super) last_backup: Option<LastBackup>,
+    pub names: BTreeMap<NodeId, String>,
+    pub rebalance: Rebalance,
+    pub services: Services,
+    pub queue: VideoQueue,
+    pub history: Vec<SpaceSample>,
+    pub last_backup: Option<LastBackup>,
     /// The number of videos whose original is stored, but which the metadata does not know.
-    pub(super) lost_originals: u64,
+    pub lost_originals: u64,
     /// The work of many commits that has not ended, with the time of its last attempt.
-    pub(super) unfinished: Vec<(WorkKind, Option<Timestamp>)>,
+    pub unfinished: Vec<(WorkKind, Option<Timestamp>)>,
     /// The reason why mails are waiting, and their number.
-    pub(super) mail_trouble: Option<(Trouble, u32)>,
+    pub mail_trouble: Option<(Trouble, u32)>,
     /// True if this process was built without optimisation, and the site has accounts. Other sites are only trials.
-    pub(super) needs_optimised_build: bool,
+    pub needs_optimised_build: bool,
 }
 
 /// The machine on which a node runs.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Host {
+pub struct Host {
     /// The text that identifies the machine.
-    pub(super) machine: String,
+    pub machine: String,
     /// True for the machine of this process.
-    pub(super) is_own: bool,
+    pub is_own: bool,
     /// The default name of the machine.
-    pub(super) name: String,
+    pub name: String,
 }
 
 /// The web services and workers.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Services {
-    pub(super) uses_etcd: bool,
+pub struct Services {
+    pub uses_etcd: bool,
     /// True if another web service or worker runs. Its machine is unknown.
-    pub(super) has_others: bool,
+    pub has_others: bool,
     /// True if any process transcodes.
-    pub(super) has_slots: bool,
+    pub has_slots: bool,
     /// The last time at which a web service refused newcomers.
-    pub(super) overloaded_at: Option<Timestamp>,
+    pub overloaded_at: Option<Timestamp>,
     /// The reason why the metadata cannot be changed now.
-    pub(super) obstacle: Option<String>,
-    pub(super) etcd: triton_metadata::journal::EtcdCondition,
+    pub obstacle: Option<String>,
+    pub etcd: triton_metadata::journal::EtcdCondition,
     /// One text for each feature that older processes block.
-    pub(super) feature_warnings: Vec<String>,
+    pub feature_warnings: Vec<String>,
     /// The speech recognition of each process that has it turned on.
-    pub(super) speech: Vec<SpeechStatus>,
-    pub(super) slides: SlideSupport,
+    pub speech: Vec<SpeechStatus>,
+    pub slides: SlideSupport,
     /// The certificate of this process.
-    pub(super) certificate: Option<CertificateStatus>,
+    pub certificate: Option<CertificateStatus>,
 }
 
 /// Turns the facts into verdicts.
-pub(super) fn judge(facts: &Facts) -> Health {
+pub fn judge(facts: &Facts) -> Health {
     let storage = Storage::of(facts);
     let mut space = space::of(&storage, &facts.history, facts.now);
     if let Some(usage) = facts.bucket.as_ref().and_then(|bucket| bucket.usage) {

@@ -24,7 +24,7 @@ use super::{
 };
 
 /// All codes of [`survival`].
-pub(crate) const SURVIVAL_CODES: [&str; 11] = [
+pub const SURVIVAL_CODES: [&str; 11] = [
     "survives-zone",
     "survives-machine",
     "survives-disk",

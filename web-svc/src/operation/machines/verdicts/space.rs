@@ -56,7 +56,7 @@ pub(super) fn upload_bytes(node: &Node) -> Option<u64> {
 }
 
 /// The history with a new sample; `None` if the last one is less than a day old.
-pub(crate) fn with_sample(history: &[SpaceSample], sample: SpaceSample) -> Option<Vec<SpaceSample>> {
+pub fn with_sample(history: &[SpaceSample], sample: SpaceSample) -> Option<Vec<SpaceSample>> {
     // Samples from the future come from a wrong clock, and would block all later ones.
     let mut history: Vec<_> = history.iter().copied().filter(|old| old.at.duration_since(sample.at) < DAY).collect();
     if history.last().is_some_and(|last| sample.at.duration_since(last.at) < DAY) {

@@ -1,6 +1,6 @@
 //! Sends the watched share of a video to a platform's gradebook (Assignment and Grade Services).
 
-mod column;
+pub mod column;
 
 use http::StatusCode;
 use jiff::{SignedDuration, Timestamp};

@@ -15,7 +15,7 @@ use crate::teaching::statistics::today;
 
 /// The parts of a collection's videos that one person has played.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct AttendanceRecord {
+pub struct AttendanceRecord {
     /// The version of this shape.
     v: u32,
     /// The collection's `attendance_since`. So a record that outlives a pause of the recording is never shown.
@@ -40,9 +40,9 @@ pub(crate) struct AttendanceRecord {
 /// The first one is stored as the id of the video, and later ones as `ID@NUMBER`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
-pub(super) struct Edition {
-    pub(super) video: VideoId,
-    number: u32,
+pub struct Edition {
+    pub video: VideoId,
+    pub number: u32,
 }
 
 impl AttendanceRecord {
@@ -58,7 +58,7 @@ impl AttendanceRecord {
         }
     }
 
-    pub(super) fn of_report(since: Timestamp, video: VideoId, file: FileNumber, parts: u64, now: Timestamp) -> Self {
+    pub fn of_report(since: Timestamp, video: VideoId, file: FileNumber, parts: u64, now: Timestamp) -> Self {
         let mut record = Self::empty(since, now);
         record.add_parts(Edition { video, number: file.edition }, parts, file.version, None, now);
         record
@@ -70,7 +70,7 @@ impl AttendanceRecord {
     }
 
     /// Adds later reports. Adding them twice changes nothing.
-    pub(crate) fn add(&mut self, later: &Self, now: Timestamp) {
+    pub fn add(&mut self, later: &Self, now: Timestamp) {
         if later.since != self.since {
             self.clone_from(later);
         }
@@ -91,7 +91,7 @@ impl AttendanceRecord {
     }
 
     /// Returns true if the record is not larger than those that this version writes.
-    pub(crate) fn is_within_limits(&self) -> bool {
+    pub fn is_within_limits(&self) -> bool {
         self.parts.len().max(self.finished.len()).max(self.versions.len()) <= VIDEOS_MAX
     }
 
@@ -99,7 +99,7 @@ impl AttendanceRecord {
         self.parts.get(&edition).copied().unwrap_or(0)
     }
 
-    pub(super) fn has_finished(&self, edition: Edition) -> bool {
+    pub fn has_finished(&self, edition: Edition) -> bool {
         percent(self.parts(edition)) >= FINISHED_PERCENT
     }
 
@@ -184,41 +184,5 @@ impl TryFrom<String> for Edition {
         let (video, number) = text.split_once('@').unwrap_or((&text, "1"));
         let parsed = video.parse().ok().zip(number.parse().ok());
         parsed.map(|(video, number)| Self { video, number }).ok_or("not an edition of a video")
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const ALL_PARTS: u64 = (1 << 50) - 1;
-
-    fn report(video: VideoId, version: u32, edition: u32) -> AttendanceRecord {
-        AttendanceRecord::of_report(
-            Timestamp::UNIX_EPOCH,
-            video,
-            FileNumber { version, edition },
-            ALL_PARTS,
-            Timestamp::now(),
-        )
-    }
-
-    #[test]
-    fn first_edition_keeps_the_form_that_older_releases_read() {
-        let video = VideoId::generate();
-        assert_eq!(serde_json::json!(report(video, 2, 1))["parts"][video.to_string()], ALL_PARTS);
-    }
-
-    #[test]
-    fn full_record_takes_a_new_edition_and_keeps_it_after_a_late_report() {
-        let video = VideoId::generate();
-        let mut record = report(video, 1, 1);
-        for _ in 1..VIDEOS_MAX {
-            record.add(&report(VideoId::generate(), 1, 1), Timestamp::now());
-        }
-        record.add(&report(video, 2, 2), Timestamp::now());
-        record.add(&report(video, 1, 1), Timestamp::now());
-        assert!(record.has_finished(Edition { video, number: 2 }));
-        assert!(record.is_within_limits());
     }
 }

@@ -3,7 +3,7 @@
 //! Attendance has its own route, which the page calls only from the note that tells the viewer. A new record requires
 //! that the collection and the person are unchanged, so a late batch cannot outlive their deletion.
 
-mod attendance_record;
+pub mod attendance_record;
 pub(crate) mod own_progress;
 
 use std::collections::{HashMap, HashSet};
@@ -30,7 +30,7 @@ use super::{Played, middle_ms};
 use crate::{app::App, library::collections::expected};
 
 /// The number of videos in one record.
-pub(crate) const VIDEOS_MAX: usize = 500;
+pub const VIDEOS_MAX: usize = 500;
 /// The number of equal parts of a video. Their bits fit into a number that every reader of JSON keeps exact.
 const PARTS: usize = 50;
 /// The number of records that one change deletes.

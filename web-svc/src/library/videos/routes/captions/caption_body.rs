@@ -98,25 +98,9 @@ fn too_large() -> ApiError {
 }
 
 /// The encoding declared in the `Content-Type` of these headers.
-fn charset(headers: &HeaderMap) -> Option<String> {
+pub fn charset(headers: &HeaderMap) -> Option<String> {
     let media_type = headers.get(header::CONTENT_TYPE)?.to_str().ok()?;
     let parameters = media_type.split(';').skip(1).filter_map(|parameter| parameter.split_once('='));
     let (_, charset) = parameters.into_iter().find(|(name, _)| name.trim().eq_ignore_ascii_case("charset"))?;
     Some(charset.trim().trim_matches('"').to_owned())
-}
-
-#[cfg(test)]
-mod tests {
-    use http::HeaderValue;
-
-    use super::*;
-
-    #[test]
-    fn charset_is_a_parameter_of_the_media_type() {
-        let charset_of = |media_type: &'static str| {
-            charset(&HeaderMap::from_iter([(header::CONTENT_TYPE, HeaderValue::from_static(media_type))]))
-        };
-        assert_eq!(charset_of("application/x-subrip; x=1; Charset=\"windows-1252\"").as_deref(), Some("windows-1252"));
-        assert_eq!((charset_of("text/vtt"), charset(&HeaderMap::new())), (None, None));
-    }
 }

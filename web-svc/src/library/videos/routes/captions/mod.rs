@@ -1,6 +1,6 @@
 //! The captions of a video: lists, uploads, deletes and serves them.
 
-mod caption_body;
+pub mod caption_body;
 pub(crate) mod caption_file;
 pub(super) mod description_routes;
 pub(super) mod transcription_routes;
@@ -199,23 +199,11 @@ fn unreadable(error: &CaptionError) -> ApiError {
 }
 
 /// Validates a label. An empty one counts as missing.
-fn label(text: Option<&str>) -> Result<Option<String>, ApiError> {
+pub fn label(text: Option<&str>) -> Result<Option<String>, ApiError> {
     let Some(label) = text.map(str::trim).filter(|label| !label.is_empty()) else { return Ok(None) };
     if label.chars().count() > LABEL_CHARS_MAX || label.chars().any(char::is_control) {
         let detail = format!("A label has at most {LABEL_CHARS_MAX} characters, all on one line.");
         return Err(ApiError::new(ProblemType::Unprocessable, detail));
     }
     Ok(Some(label.to_owned()))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn label_must_be_one_short_line() {
-        assert_eq!(label(Some("  Commentary ")).unwrap().as_deref(), Some("Commentary"));
-        assert_eq!(label(Some(" ")).unwrap(), None);
-        assert!(label(Some("a\nb")).is_err() && label(Some(&"x".repeat(LABEL_CHARS_MAX + 1))).is_err());
-    }
 }

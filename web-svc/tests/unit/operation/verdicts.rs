@@ -1,3 +1,5 @@
+//! Unit tests of `operation::machines::verdicts`.
+
 use std::collections::BTreeSet;
 
 use triton_api::rest::{
@@ -14,12 +16,9 @@ use triton_cluster::{
         survival::{Survival, Unit},
     },
 };
+use web_svc::operation::machines::verdicts::{Facts, judge, placement_findings::SURVIVAL_CODES, space::with_sample};
 
-use super::{
-    Facts, SURVIVAL_CODES, judge,
-    sample::{GIB, KEPT_BYTES, days_ago, id, installation, kill, let_differ},
-    space::with_sample,
-};
+use super::sample_facts::{GIB, KEPT_BYTES, days_ago, id, installation, kill, let_differ};
 
 /// The answer and the reason for each machine.
 fn answers(facts: &Facts) -> Vec<String> {

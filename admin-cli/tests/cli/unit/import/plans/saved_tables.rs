@@ -2,17 +2,16 @@
 
 use std::fs;
 
-use encoding_rs::{MACINTOSH, SHIFT_JIS, WINDOWS_1250, WINDOWS_1251, WINDOWS_1252};
-use jiff::tz::TimeZone;
-use proptest::{prelude::*, test_runner::RngSeed};
-use triton_api::{Language, rest::video::Visibility};
-
-use crate::import::{
+use admin_cli::import::{
     by_table::{self, PlannedRow, template},
     files::SourceFile,
     formats::Defaults,
     plan::{Plan, PlannedVideo, Remarks},
 };
+use encoding_rs::{MACINTOSH, SHIFT_JIS, WINDOWS_1250, WINDOWS_1251, WINDOWS_1252};
+use jiff::tz::TimeZone;
+use proptest::{prelude::*, test_runner::RngSeed};
+use triton_api::{Language, rest::video::Visibility};
 
 const OF_A_MAC: &str = "Cafe\u{301} 9.41\u{202f}AM.mov";
 const FILES: [&str; 7] = ["a.mp4", "b, c.mp4", "in/a.mp4", OF_A_MAC, "a.de.srt", "a_en.vtt", "x, y.srt"];

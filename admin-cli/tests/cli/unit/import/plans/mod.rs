@@ -7,13 +7,12 @@ mod sidecar_dates;
 
 use std::fs;
 
-use triton_api::{Language, rest::video::Visibility};
-
-use super::{
+use admin_cli::import::{
     files,
     formats::{self, Defaults},
     plan::{Plan, Remarks},
 };
+use triton_api::{Language, rest::video::Visibility};
 
 /// The path and the content of a file.
 type Entry = (String, Vec<u8>);

@@ -17,8 +17,7 @@ use triton_cluster::{
     nodes::survey::{PartitionCopies, Survey},
     planning::outlook::Outlook,
 };
-
-use super::{Facts, Host, Services};
+use web_svc::operation::machines::verdicts::{Facts, Host, Services};
 
 pub(super) const GIB: u64 = 1024 * 1024 * 1024;
 /// The space that a node with a disk of 1,000 GiB keeps from uploads.

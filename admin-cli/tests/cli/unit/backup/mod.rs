@@ -1,0 +1,5 @@
+//! Unit tests of `backup`.
+
+mod age_stream;
+mod destination;
+mod key_file;

@@ -1,0 +1,33 @@
+//! Unit tests of `follow_migration`.
+
+use admin_cli::follow_migration::line;
+use triton_api::{
+    Epoch,
+    rest::rebalance::{Rebalance, RebalancePhase},
+};
+
+fn moving() -> Rebalance {
+    Rebalance {
+        phase: RebalancePhase::Migrating,
+        epoch: Epoch::new(3),
+        partitions_done: 12,
+        partitions_total: 410,
+        bytes_done: 5 << 20,
+        bytes_total: 1 << 30,
+        bytes_per_second: 10 << 20,
+        eta_seconds: Some(102),
+        errors: Vec::new(),
+        staged: Vec::new(),
+        reason: None,
+        aborting: false,
+        full_nodes: Vec::new(),
+        last: None,
+    }
+}
+
+#[test]
+fn line_tells_progress_rate_and_time_left() {
+    assert_eq!(line(&moving()), "12/410 partitions, 5.0 MiB of 1.0 GiB, 10 MiB/s, 2 min left");
+    let paused = Rebalance { phase: RebalancePhase::Paused, errors: vec!["n2: disk full".to_owned()], ..moving() };
+    assert_eq!(line(&paused), "12/410 partitions, 5.0 MiB of 1.0 GiB, paused, last error: n2: disk full");
+}

@@ -1,0 +1,20 @@
+//! Unit tests of `failure`.
+
+use admin_cli::failure::Failure;
+use triton_api::{Problem, ProblemType};
+use triton_client::ClientError;
+
+fn failure(kind: ProblemType) -> Failure {
+    ClientError::Problem(Box::new(Problem::new(kind, "It is so."))).into()
+}
+
+#[test]
+fn problem_becomes_exit_code_and_advice() {
+    assert_eq!(failure(ProblemType::NotFound), Failure::NotFound("It is so.".to_owned()));
+    assert_eq!(failure(ProblemType::Infeasible), Failure::Failed("It is so.".to_owned()));
+    assert_eq!(failure(ProblemType::Unavailable), Failure::Failed("It is so. Try again in a moment.".to_owned()));
+    let refused = failure(ProblemType::Unauthorized);
+    assert!(matches!(&refused, Failure::Failed(text) if text.contains("`tritonctl logout`")), "{refused:?}");
+    let gone = Failure::from(ClientError::Timeout { url: "http://h".to_owned() });
+    assert_eq!(gone.code(), 4);
+}

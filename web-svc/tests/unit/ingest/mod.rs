@@ -1,0 +1,13 @@
+//! Unit tests of `ingest`.
+
+mod edge_follower;
+mod job_failure;
+mod preparer;
+mod reaper;
+mod rhythm;
+mod slots;
+mod speech_models;
+mod stills_job;
+mod uploads;
+mod viewer_count;
+mod worker;
