@@ -10,4 +10,5 @@ mod permissions;
 mod restricted_videos;
 pub(crate) mod sharing;
 mod streams;
+mod unbroken_rights;
 mod viewing;

@@ -7,4 +7,3 @@ mod exact_cuts;
 mod hidden_parts;
 mod replaced_files;
 mod sound_choice;
-mod unbroken_rights;
