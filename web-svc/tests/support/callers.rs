@@ -183,8 +183,9 @@ pub(crate) struct People {
 }
 
 impl People {
-    /// Protects an installation and creates one person per role.
-    pub(crate) async fn of(web: &Site) -> Self {
+    /// Protects an installation and creates one person per role, as an administrator does it. That takes seven real hashes, so
+    /// only tests of passwords and of the setup use this instead of [`Self::of`].
+    pub(crate) async fn set_up(web: &Site) -> Self {
         let anonymous = Caller::anonymous(&web.origin);
         let setup = json!({"name": "admin", "password": PASSWORD});
         let answer = anonymous.request(Method::POST, "/api/v1/setup").json(&setup).send().await.unwrap();

@@ -9,6 +9,7 @@ mod embedded_page;
 #[path = "../../../crates/media/tests/media/fixture.rs"]
 pub(crate) mod fixture;
 pub(crate) mod hls_viewer;
+mod prepared_people;
 #[cfg(feature = "system-tests")]
 #[allow(dead_code, unreachable_pub, reason = "the tests of the ring use more of it")]
 #[path = "../../../crates/ring/tests/ring/ring_fixture.rs"]
@@ -16,6 +17,7 @@ pub(crate) mod ring_fixture;
 pub(crate) mod room;
 pub(crate) mod sized_clip;
 pub(crate) mod slow_upload;
+mod templates;
 pub(crate) mod test_app;
 pub(crate) mod tls_site;
 pub(crate) mod tus_client;

@@ -1,10 +1,5 @@
 //! Ready videos without a run of ffmpeg: copies of the records and blobs that the real pipeline has made once.
 
-use std::{
-    fs::{self, File},
-    path::Path,
-};
-
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use futures_util::TryStreamExt as _;
 use serde::{Deserialize, Serialize};
@@ -14,7 +9,7 @@ use triton_metadata::journal::{Change, Expect};
 use triton_records::RecordKey;
 use triton_testkit::clips;
 
-use super::{callers::Caller, test_app::TestApp};
+use super::{callers::Caller, templates, test_app::TestApp};
 use crate::READY_DEADLINE;
 
 /// Stands for the id of the video in a template.
@@ -63,7 +58,9 @@ impl<'a> VideoBuilder<'a> {
             self.fields.push(("access", json!({"owner": owner.json("/api/v1/session").await["user"]["id"]})));
         }
         let (id, node) = (VideoId::generate(), self.app.node());
-        let text = Box::pin(cached_template(self.seconds)).await.replace(ID, &id.to_string());
+        let seconds = self.seconds;
+        let text = templates::cached(&format!("ready-video-{seconds}.json"), || encode_template(seconds)).await;
+        let text = text.replace(ID, &id.to_string());
         let template: Template = serde_json::from_str(&text).unwrap();
         // The node refuses the first request of a client to name its secret. It would close the connection of one with a body.
         node.info().await.unwrap();
@@ -94,20 +91,6 @@ struct Template {
     records: Vec<(String, Value)>,
     /// The contents are in Base64.
     blobs: Vec<(String, String)>,
-}
-
-/// The first test after each build encodes the video, while others wait for it.
-async fn cached_template(seconds: u32) -> String {
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("ready-video-{seconds}.json"));
-    let lock = File::create(path.with_extension("lock")).unwrap();
-    let _lock = tokio::task::spawn_blocking(move || lock.lock().map(|()| lock)).await.unwrap().unwrap();
-    let changed_at = |file: &Path| file.metadata().and_then(|file| file.modified()).ok();
-    if changed_at(&path) < changed_at(&std::env::current_exe().unwrap()).max(changed_at(&clips::installed("ffmpeg"))) {
-        let draft = path.with_extension("draft");
-        fs::write(&draft, encode_template(seconds).await).unwrap();
-        fs::rename(draft, &path).unwrap();
-    }
-    fs::read_to_string(path).unwrap()
 }
 
 async fn encode_template(seconds: u32) -> String {

@@ -90,7 +90,7 @@ async fn history_belongs_to_one_person_and_follows_permissions() {
     };
     watch(&local, &queued, 1, 409).await;
     watch(&local, &before, 3000, 204).await;
-    let People { anonymous, admin, owner, viewer, .. } = People::of(&web).await;
+    let People { anonymous, admin, owner, viewer, .. } = People::set_up(&web).await;
     assert_eq!(ids(&admin.json("/api/v1/history").await), [&before], "the first administrator was the local one");
 
     let private = web.video().of(&owner).seconds(10).visibility("private").create().await;

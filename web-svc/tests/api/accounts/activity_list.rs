@@ -27,7 +27,7 @@ async fn id_of(person: &Caller) -> String {
 async fn administrators_see_who_changed_people_and_videos() {
     let dir = tempfile::tempdir().unwrap();
     let web = TestApp::start(NO_ENCODING).await;
-    let People { admin, owner, viewer, .. } = People::of(&web).await;
+    let People { admin, owner, viewer, .. } = People::set_up(&web).await;
     let id = owner.upload(&clips::clip(dir.path(), "clip.mp4", 1, "160x90"), "private").await;
     let (video, viewer_id) = (format!("/api/v1/videos/{id}"), id_of(&viewer).await);
     let person = format!("/api/v1/users/{viewer_id}");
@@ -75,7 +75,7 @@ async fn administrators_see_who_changed_people_and_videos() {
 async fn administrators_see_a_video_that_was_deleted_as_an_upload() {
     let dir = tempfile::tempdir().unwrap();
     let web = TestApp::start(NO_ENCODING).await;
-    let People { admin, owner, .. } = People::of(&web).await;
+    let People { admin, owner, .. } = People::set_up(&web).await;
     let clip = std::fs::read(clips::clip(dir.path(), "clip.mp4", 1, "160x90")).unwrap();
     let request = |method, path: &str| owner.request(method, path).header("tus-resumable", "1.0.0");
     let upload = request(Method::POST, "/api/v1/uploads").header("upload-length", clip.len().to_string());
@@ -91,7 +91,7 @@ async fn administrators_see_a_video_that_was_deleted_as_an_upload() {
 async fn new_title_is_no_new_audience_after_a_person_was_deleted() {
     let dir = tempfile::tempdir().unwrap();
     let web = TestApp::start(NO_ENCODING).await;
-    let People { anonymous, admin, owner, viewer, .. } = People::of(&web).await;
+    let People { anonymous, admin, owner, viewer, .. } = People::set_up(&web).await;
     let id = owner.upload(&clips::clip(dir.path(), "clip.mp4", 1, "160x90"), "private").await;
     let video = format!("/api/v1/videos/{id}");
     let share = json!({"shared_with": {"users": ["viewer", "creator"], "groups": []}});
@@ -111,7 +111,7 @@ async fn new_title_is_no_new_audience_after_a_person_was_deleted() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn long_list_of_changes_has_pages() {
     let web = TestApp::start(NO_ENCODING).await;
-    let People { admin, viewer, .. } = People::of(&web).await;
+    let People { admin, viewer, .. } = People::set_up(&web).await;
     let viewer_id = id_of(&viewer).await;
     for quota_bytes in 1..=100 {
         let path = format!("/api/v1/users/{viewer_id}");

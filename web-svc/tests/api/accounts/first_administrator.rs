@@ -36,7 +36,7 @@ async fn laptop_is_open_until_somebody_protects_it() {
 
     let viewer = json!({"name": "ben", "password": PASSWORD, "role": "viewer"});
     local.send(Method::POST, "/api/v1/users", viewer, 409).await;
-    let people = People::of(&web).await;
+    let people = People::set_up(&web).await;
     assert_eq!(local.json("/api/v1/session").await["user"], json!(null));
     assert_eq!(local.status(Method::GET, &video).await, 404);
     assert_eq!(local.status(Method::POST, "/api/v1/videos").await, 401);

@@ -28,7 +28,7 @@ async fn people_keep_their_videos_and_passwords_in_another_installation() {
     let dir = tempfile::tempdir().unwrap();
     let clip = clips::clip(dir.path(), "clip.mp4", 1, "160x90");
     let (old, new) = (TestApp::start(NO_ENCODING).await, TestApp::start(NO_ENCODING).await);
-    let People { admin, owner, .. } = People::of(&old).await;
+    let People { admin, owner, .. } = People::set_up(&old).await;
     let video = format!("/api/v1/videos/{}", owner.upload(&clip, "private").await);
     let export = async |query: &str| {
         let answer = admin.request(Method::GET, &format!("{METADATA}{query}")).send().await.unwrap();
@@ -82,7 +82,7 @@ async fn watch_positions_move_on_request() {
     assert_eq!(there.json(&video).await["position_ms"], 300);
     assert_eq!(there.json("/api/v1/session").await["open"], true, "nobody could sign in, because there are no people");
 
-    let People { admin, viewer, .. } = People::of(&old).await;
+    let People { admin, viewer, .. } = People::set_up(&old).await;
     watch(&viewer, 400).await;
     assert!(!export(&admin, "people=true").await.contains("\"position/"), "an older tritonctl would refuse the file");
     let file = export(&admin, "people=true&positions=true").await;

@@ -39,7 +39,7 @@ async fn tritonctl_advises_a_closed_audience_until_one_is_chosen() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn only_a_recent_backup_on_another_disk_completes_its_step() {
     let web = TestApp::start(NO_ENCODING).await;
-    let People { admin, .. } = People::of(&web).await;
+    let People { admin, .. } = People::set_up(&web).await;
     for (days, on_video_disk, state) in
         [(7, false, "done"), (9, false, "needs-attention"), (0, true, "needs-attention")]
     {

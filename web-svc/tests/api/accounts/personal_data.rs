@@ -24,7 +24,7 @@ async fn export(caller: &Caller, person: &str) -> BTreeMap<String, Value> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn export_has_own_data_without_secrets_and_other_people() {
     let web = TestApp::start(NO_ENCODING).await;
-    let People { admin, owner, creator, .. } = People::of(&web).await;
+    let People { admin, owner, creator, .. } = People::set_up(&web).await;
     let id = user_id(&admin, "owner").await;
     let course = owner.add_collection(json!({"title": "Biology", "shared_with": {"users": ["viewer"]}})).await;
     let video = web.video().of(&owner).title("Cells").within(&course).create().await;

@@ -25,7 +25,7 @@ async fn send_without_session(caller: &Caller, method: Method, path: &str, body:
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn second_factor_needs_the_password_and_each_code_works_once() {
     let web = TestApp::start(NO_ENCODING).await;
-    let People { anonymous, admin, owner, creator, .. } = People::of(&web).await;
+    let People { anonymous, admin, owner, creator, .. } = People::set_up(&web).await;
     let (program, _) = program_of(&owner).await;
     let pending = Authenticator::begin(&owner).await;
     owner.send(Method::POST, &pending.path, json!({"password": "wrong"}), 403).await;
@@ -66,7 +66,7 @@ async fn second_factor_needs_the_password_and_each_code_works_once() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn second_factor_limits_guesses_and_no_new_password_gets_around_it() {
     let web = TestApp::start(NO_ENCODING).await;
-    let People { anonymous, admin, owner, viewer, .. } = People::of(&web).await;
+    let People { anonymous, admin, owner, viewer, .. } = People::set_up(&web).await;
     let app = Authenticator::set_up(&owner).await.following(web.clock());
     let account = own_path(&owner).await;
     let (program, _) = program_of(&owner).await;
@@ -97,7 +97,7 @@ async fn second_factor_limits_guesses_and_no_new_password_gets_around_it() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn administrators_demand_a_second_factor_for_a_role_and_reset_it() {
     let web = TestApp::start(NO_ENCODING).await;
-    let People { anonymous, admin, owner, creator, viewer } = People::of(&web).await;
+    let People { anonymous, admin, owner, creator, viewer } = People::set_up(&web).await;
     let (program, _) = program_of(&owner).await;
     let private = format!("/api/v1/videos/{}", web.video().of(&owner).visibility("private").create().await);
     admin.send(Method::PATCH, "/api/v1/site", json!({"second_factor_roles": ["creator"]}), 200).await;
@@ -135,7 +135,7 @@ async fn administrators_demand_a_second_factor_for_a_role_and_reset_it() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn import_brings_second_factors_and_their_demand_to_a_site_with_settings() {
     let (old, new) = (TestApp::start(NO_ENCODING).await, TestApp::start(NO_ENCODING).await);
-    let People { admin, owner, .. } = People::of(&old).await;
+    let People { admin, owner, .. } = People::set_up(&old).await;
     let app = Authenticator::set_up(&owner).await;
     admin.send(Method::PATCH, "/api/v1/site", json!({"second_factor_roles": ["creator"]}), 200).await;
     let (_, file) = admin.get("/api/v1/admin/metadata?people=true").await;

@@ -17,7 +17,7 @@ use crate::{
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn wrong_passwords_are_limited_and_a_new_one_ends_other_sessions() {
     let web = TestApp::start(NO_ENCODING).await;
-    let People { anonymous, admin, viewer, .. } = People::of(&web).await;
+    let People { anonymous, admin, viewer, .. } = People::set_up(&web).await;
     let session = |name: &str, password: &str| json!({"name": name, "password": password});
     let known_browser = async |name: &'static str| {
         let sign_in = anonymous.request(Method::POST, "/api/v1/session").json(&session(name, PASSWORD));
@@ -67,7 +67,7 @@ async fn wrong_passwords_are_limited_and_a_new_one_ends_other_sessions() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn token_allows_only_its_scopes() {
     let web = TestApp::start(NO_ENCODING).await;
-    let People { anonymous, admin, .. } = People::of(&web).await;
+    let People { anonymous, admin, .. } = People::set_up(&web).await;
     let token = async |scopes: Value, name: &'static str| {
         let created = admin.send(Method::POST, "/api/v1/tokens", json!({"name": name, "scopes": scopes}), 201).await;
         let secret = created["secret"].as_str().unwrap().to_owned();
@@ -103,7 +103,7 @@ async fn token_allows_only_its_scopes() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn people_see_where_they_are_signed_in_and_end_single_sessions() {
     let web = TestApp::start(NO_ENCODING).await;
-    let People { anonymous, admin, owner, .. } = People::of(&web).await;
+    let People { anonymous, admin, owner, .. } = People::set_up(&web).await;
     let firefox = format!("Mozilla/5.0 (Windows NT 10.0; rv:146.0) Gecko/20100101 Firefox/146.0 {}", "x".repeat(1000));
     let lost = anonymous.with("lost", "user-agent", firefox.clone()).sign_in("owner").await;
 
@@ -133,7 +133,7 @@ async fn request_fails_if_its_sender_loses_access_before_the_end() {
     let dir = tempfile::tempdir().unwrap();
     let clip = std::fs::read(clips::clip(dir.path(), "clip.mp4", 1, "160x90")).unwrap();
     let web = TestApp::start(NO_ENCODING).await;
-    let People { anonymous, admin, owner, creator, .. } = People::of(&web).await;
+    let People { anonymous, admin, owner, creator, .. } = People::set_up(&web).await;
     let second = json!({"name": "second", "password": PASSWORD, "role": "admin"});
     let second = admin.send(Method::POST, "/api/v1/users", second, 201).await["id"].clone();
     let second_path = format!("/api/v1/users/{}", second.as_str().unwrap());

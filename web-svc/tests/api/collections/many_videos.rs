@@ -7,7 +7,10 @@ use triton_testkit::clips;
 use super::{School, VIDEOS, collection, id, titles, token, upload};
 use crate::{
     NO_ENCODING,
-    support::{callers::Caller, test_app::TestApp},
+    support::{
+        callers::{Caller, People},
+        test_app::TestApp,
+    },
 };
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -95,7 +98,7 @@ async fn first_administrator_keeps_the_library_from_before_accounts() {
     let video = local.upload(&clips::clip(dir.path(), "clip.mp4", 1, "160x90"), "private").await;
     let saved = collection(&id(&local.json("/api/v1/saved").await), "/videos");
     local.send(Method::POST, &saved, json!({"ids": [video]}), 200).await;
-    let School { people, web: _web, .. } = School::at(web).await;
+    let people = People::set_up(&web).await;
     for (person, count) in [(&people.admin, 1), (&people.owner, 0)] {
         assert_eq!(titles(&person.json(&format!("{VIDEOS}?mine=true&all=true")).await).len(), count);
         assert_eq!(person.json("/api/v1/my-videos").await["count"], count);

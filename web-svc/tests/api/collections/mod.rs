@@ -49,9 +49,8 @@ impl School {
     }
 
     pub(crate) async fn at(web: TestApp) -> Self {
-        let people = People::of(&web).await;
-        let editor = people.admin.add_person("editor", "creator", &["teachers"]).await;
-        let pupil = people.admin.add_person("pupil", "viewer", &["7b"]).await;
+        let (people, [editor, pupil]) =
+            People::with(&web, [("editor", "creator", &["teachers"]), ("pupil", "viewer", &["7b"])]).await;
         let course =
             json!({"title": "Biology", "shared_with": {"groups": ["7b"]}, "editors": {"groups": ["teachers"]}});
         let course = people.owner.add_collection(course).await;

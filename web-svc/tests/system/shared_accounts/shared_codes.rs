@@ -33,7 +33,7 @@ async fn second_factor_counts_at_all_web_services_and_survives_a_restore() {
     let arguments = ["--metadata", &metadata, "--transcode-slots", "0"];
     let webs = [WebService::start_on(&nodes, &arguments).await, WebService::start_on(&nodes, &arguments).await];
     let visitors = webs.each_ref().map(|web| Caller::anonymous(&web.origin));
-    let People { admin, owner, .. } = People::of(&webs[0]).await;
+    let People { admin, owner, .. } = People::set_up(&webs[0]).await;
     let (of_admin, of_owner) = (Authenticator::set_up(&admin).await, Authenticator::set_up(&owner).await);
     let elsewhere = owner.at(&webs[1].origin);
     eventually(READY_DEADLINE, async || elsewhere.json("/api/v1/session").await["user"]["second_factor"].is_object())

@@ -20,7 +20,7 @@ async fn class_joins_at_the_same_moment_at_two_web_services_but_never_beyond_the
     let (nodes, metadata) = ([node.url.clone()], etcd.url());
     let arguments = ["--metadata", &metadata, "--transcode-slots", "0"];
     let webs = [WebService::start_on(&nodes, &arguments).await, WebService::start_on(&nodes, &arguments).await];
-    let People { admin, anonymous, .. } = People::of(&webs[0]).await;
+    let People { admin, anonymous, .. } = People::set_up(&webs[0]).await;
     for uses_max in [0, 1001] {
         admin.send(Method::POST, "/api/v1/invitations", json!({"uses_max": uses_max}), 422).await;
     }
@@ -57,7 +57,7 @@ async fn sessions_count_on_all_web_services_and_survive_an_outage_of_etcd() {
     let args = ["--metadata", &etcd.url(), "--transcode-slots", "0"].map(str::to_owned);
     let args: Vec<&str> = args.iter().map(String::as_str).collect();
     let (first, second) = (WebService::start_on(&nodes, &args).await, WebService::start_on(&nodes, &args).await);
-    let People { viewer, creator, .. } = People::of(&first).await;
+    let People { viewer, creator, .. } = People::set_up(&first).await;
     let name = async |caller: &Caller| caller.at(&second.origin).json("/api/v1/session").await["user"]["name"].clone();
     let until_signed_in = async |caller: &Caller, user: &str| {
         eventually(SETTLE_DEADLINE, || async { name(caller).await == user }).await;
