@@ -10,8 +10,8 @@ scripts/ui.sh
 if [[ ! " ${*:2} " =~ \ --(lib|bins?|tests?)[\ =] ]]; then
   # Without a choice of targets, the tests may need any of our programs.
   scripts/install.sh speech
-  cargo build "${WORKSPACE[@]}" "${ALL_TARGETS[@]}"
-  set -- "$@" "${ALL_TARGETS[@]}"
+  cargo build "${WORKSPACE[@]}" "${ALL_PROGRAMS[@]}"
+  set -- "$@" "${ALL_TESTS[@]}"
 fi
 cargo nextest run "${WORKSPACE[@]}" --no-run "${@:2}"
 prepare_rust_tests

@@ -81,7 +81,7 @@ stage_build() {
     return
   fi
   build_page
-  compile test --no-run "${REPOSITORY_TARGETS[@]}" "${UNIT_TARGETS[@]}" "${API_TARGETS[@]}"
+  compile test --no-run "${UNIT_TARGETS[@]}"
 }
 
 # These tests read the whole repository, for example to check its links.
@@ -255,8 +255,8 @@ build_page() {
 
 build_everything() {
   build_page
-  compile test --no-run "${ALL_TARGETS[@]}"
-  compile build "${ALL_TARGETS[@]}"
+  compile test --no-run "${ALL_TESTS[@]}"
+  compile build "${ALL_PROGRAMS[@]}"
 }
 
 # With `--examples`, the dependencies get the same features as for the tests, so cargo does not compile them again.

@@ -20,9 +20,12 @@ export TRITON_PROGRAMS
 
 # `make test` has the targets of `cargo test`. The manifests mark all others with `test = false`.
 readonly REPOSITORY_TARGETS=(--bin xtask)
-readonly UNIT_TARGETS=(--lib)
+# `--lib` would ignore that mark, and compile web-svc and admin-cli a second time.
+readonly UNIT_TARGETS=(--tests)
 readonly API_TARGETS=(--test cli --test http --test web)
-readonly ALL_TARGETS=(--lib --bins --test '*')
+readonly ALL_TESTS=(--tests --test '*' --bin triton-speech --bin triton-bench)
+# With a test target, the dependencies get the same features as for the tests.
+readonly ALL_PROGRAMS=(--bins --test '*')
 # The feature `system-tests` adds these modules to the targets of `make test`.
 readonly SYSTEM_MODULES='^(system|store::tests::crash)::'
 
