@@ -81,18 +81,18 @@ stage_build() {
     return
   fi
   build_page
-  compile test --no-run "${UNIT_TARGETS[@]}"
+  compile test --no-run "${FAST_TARGETS[@]}"
 }
 
 # These tests read the whole repository, for example to check its links.
 stage_repository() {
   python3 -B -m unittest discover --start-directory scripts
-  fast_tests repository "${REPOSITORY_TARGETS[@]}"
+  fast_tests repository bin --bin xtask
 }
 
-stage_unit() { fast_tests unit "${UNIT_TARGETS[@]}"; }
+stage_unit() { fast_tests unit lib "${FAST_TARGETS[@]}"; }
 
-stage_api() { fast_tests api "${API_TARGETS[@]}"; }
+stage_api() { fast_tests api test "${FAST_TARGETS[@]}"; }
 
 # The programs of the system tests show that the check can find hooks.
 stage_hooks() {
@@ -233,16 +233,16 @@ playwright_test() {
   with_one_priority npm --prefix web-svc/ui run test:browser -- --output "$PWD/test-output/$1" "${@:2}"
 }
 
-# fast_tests STAGE TARGET...
+# fast_tests STAGE KIND TARGET...
 fast_tests() {
   if [ "$RUST_TESTS" != 'all()' ]; then
-    with_one_priority scripts/rust-tests.sh "($RUST_TESTS) & $FAST_TESTS" "${@:2}"
+    with_one_priority scripts/rust-tests.sh "($RUST_TESTS) & $FAST_TESTS & kind($2)" "${@:3}"
     return
   fi
-  compile test --no-run --quiet --message-format json-render-diagnostics "${@:2}" >"$TEST_REPORTS/$1.json"
+  compile test --no-run --quiet --message-format json-render-diagnostics "${@:3}" >"$TEST_REPORTS/$1.json"
   prepare_rust_tests
   with_quick_ffmpeg with_one_priority python3 scripts/isolated_tests.py \
-    --artifacts "$TEST_REPORTS/$1.json" --without "$SYSTEM_MODULES" --junit "$TEST_REPORTS/$1.xml"
+    --artifacts "$TEST_REPORTS/$1.json" --kind "$2" --without "$SYSTEM_MODULES" --junit "$TEST_REPORTS/$1.xml"
 }
 
 # compile COMMAND OPTION...

@@ -17,22 +17,35 @@ static USED: std::sync::OnceLock<()> = std::sync::OnceLock::new();
 #[test] fn exits() { std::process::exit(0) }
 #[test] #[ignore] fn resting() { panic!() }
 """
+ISOLATED = "web-0123456789abcdef"
+SHARED = "triton_records-0123456789abcdef"
 
 
 class IsolatedTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        subprocess.run(["rustc", "--test", "-o", cls.folder / "sample", "-"], input=SOURCE, text=True, check=True)
+        subprocess.run(["rustc", "--test", "-o", cls.folder / SHARED, "-"], input=SOURCE, text=True, check=True)
+        (cls.folder / ISOLATED).hardlink_to(cls.folder / SHARED)
 
-    def run_sample(self, *arguments):
-        command = [sys.executable, Path(__file__).with_name("isolated_tests.py"), "--program", self.folder / "sample"]
+    def run_sample(self, *arguments, program=ISOLATED):
+        command = [sys.executable, Path(__file__).with_name("isolated_tests.py"), "--program", self.folder / program]
         return subprocess.run([*command, *arguments], cwd=self.folder, capture_output=True, text=True, check=False)
 
     def test_tests_share_no_state(self):
         run = self.run_sample("alone")
         self.assertEqual(run.returncode, 0)
         self.assertIn("2 passed; 0 failed", run.stdout)
+
+    def test_unit_tests_share_a_process(self):
+        self.assertEqual(self.run_sample("alone", program=SHARED).returncode, 101)
+
+    def test_each_test_of_a_shared_process_counts(self):
+        self.assertIn("1 passed; 0 failed; 1 ignored", self.run_sample("alone_too", "resting", program=SHARED).stdout)
+
+    def test_early_end_of_a_shared_process_fails_the_run(self):
+        for name in ["panics", "aborts", "exits"]:
+            self.assertEqual(self.run_sample("alone_too", name, program=SHARED).returncode, 101, name)
 
     def test_every_early_end_fails_the_run(self):
         for name in ["panics", "aborts", "exits"]:

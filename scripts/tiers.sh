@@ -19,10 +19,8 @@ TRITON_PROGRAMS=$(realpath --canonicalize-missing "$TARGET/${TEST_PROFILE/dev/de
 export TRITON_PROGRAMS
 
 # `make test` has the targets of `cargo test`. The manifests mark all others with `test = false`.
-readonly REPOSITORY_TARGETS=(--bin xtask)
 # `--lib` would ignore that mark, and compile web-svc and admin-cli a second time.
-readonly UNIT_TARGETS=(--tests)
-readonly API_TARGETS=(--test cli --test http --test web)
+readonly FAST_TARGETS=(--tests)
 readonly ALL_TESTS=(--tests --test '*' --bin triton-speech --bin triton-bench)
 # With a test target, the dependencies get the same features as for the tests.
 readonly ALL_PROGRAMS=(--bins --test '*')

@@ -253,6 +253,7 @@ mod tests {
 
     #[test]
     fn invalid_context_begins_a_new_trace() {
+        let _subscriber = set_default(tracing_subscriber::registry());
         for text in ["", "level=error", "00-00000000000000000000000000000000-0123456789abcdef-01"] {
             assert!(request(text, RequestId::generate()).ids.is_valid(), "{text}");
         }
@@ -260,6 +261,8 @@ mod tests {
 
     #[test]
     fn outgoing_request_without_a_span_has_an_id_of_its_own() {
+        // Without it, tracing would remember for the whole process that nobody wants the spans of `sent_within`.
+        let _subscriber = set_default(tracing_subscriber::registry());
         let sent = sent_within(&Span::none());
         assert!(RequestId::of(&sent).is_some());
         assert!(!sent.contains_key(TRACEPARENT));
