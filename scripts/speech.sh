@@ -19,6 +19,8 @@ if [ "${TRITON_SPEECH_MODEL:-}" = parakeet ] || grep -qs '"parakeet' "${TRITON_S
   ENGINES+=("$BUILD/$FOLDER/triton-parakeet")
 fi
 readonly PACKAGES ENGINES
+# The engines convert every weight of a model. The profile `quick` leaves that unoptimised for `make test`.
+readonly OPTIMISED=(--config=profile.quick.package.triton-{parakeet,speech-core}.opt-level=3)
 
 server_runs() { grep -qs '^State:[[:space:]]*[^Z[:space:]]' "/proc/$SERVER_PID/status"; }
 
@@ -29,7 +31,7 @@ build() {
   # An interrupted installation would leave the package manager broken, so this short step may finish.
   nice -n 19 scripts/install.sh speech || return
   # `timeout` passes a signal on to all compilers.
-  exec_when_idle timeout 1d cargo build --profile "$PROFILE" --locked --target-dir "$BUILD" "${PACKAGES[@]}" &
+  exec_when_idle timeout 1d cargo build --profile "$PROFILE" --locked --target-dir "$BUILD" "${PACKAGES[@]}" "${OPTIMISED[@]}" &
   builder=$!
   trap 'kill "$builder"; exit' HUP TERM
   while kill -0 "$builder" 2>/dev/null; do
