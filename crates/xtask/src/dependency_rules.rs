@@ -89,6 +89,19 @@ fn dependencies_point_in_one_direction() {
     }
 }
 
+#[test]
+fn records_reach_neither_reqwest_nor_tokio() {
+    let arguments = ["tree", "--package", "triton-records", "--edges", "normal", "--prefix", "none", "--offline"];
+    let output = Command::new(env!("CARGO")).args(arguments).output().unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let tree = String::from_utf8(output.stdout).unwrap();
+    let reached: Vec<&str> = tree.lines().filter_map(|line| line.split(' ').next()).collect();
+    assert!(reached.contains(&"triton-ids"), "the indirect dependencies are missing:\n{tree}");
+    for name in ["reqwest", "tokio"] {
+        assert!(!reached.contains(&name), "`cargo tree --package triton-records --invert {name}` shows the way");
+    }
+}
+
 fn short_name(package: &Value) -> &str {
     package["name"].as_str().unwrap().trim_start_matches("triton-")
 }
