@@ -73,7 +73,8 @@ class CiCache(unittest.TestCase):
         self.checkout = self.folder / "clone"
         ran = {stage for stage in self.ci() if not stage.startswith(("install", "build"))}
         self.assertEqual(ran, {"repository", "hooks"})
-        self.assertRegex(self.printed, "Skipped, because .*: lint, .*browser")
+        for stage in ["lint", "api", "browser"]:
+            self.assertRegex(self.printed, f"Skipped, because .*: .*{stage}")
         self.assertNotIn("FAILED", self.printed)
         self.assertTrue((self.checkout / "test-output/reports/stages.txt").exists())
 
