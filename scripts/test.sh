@@ -135,7 +135,7 @@ stage_ffmpeg7_cuts() {
 stage_short_faults() { scripts/rust-tests.sh "($RUST_TESTS) & $SHORT_FAULT_TESTS"; }
 
 # The stage `browser` has this test, too, but a change of the manual needs no other.
-stage_help() { playwright_test help help.spec.mjs --no-deps --project pages; }
+stage_help() { playwright_test help help.spec.mjs --project pages; }
 
 stage_browser() {
   use_memory_for_files
