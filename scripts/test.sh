@@ -255,7 +255,8 @@ build_page() {
 
 build_everything() {
   build_page
-  compile test --no-run "${ALL_TESTS[@]}"
+  compile test --no-run "${FAST_TARGETS[@]}"
+  compile test --no-run "${SYSTEM_TARGETS[@]}"
   compile build "${ALL_PROGRAMS[@]}"
 }
 

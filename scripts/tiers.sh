@@ -21,7 +21,8 @@ export TRITON_PROGRAMS
 # `make test` has the targets of `cargo test`. The manifests mark all others with `test = false`.
 # `--lib` would ignore that mark, and compile web-svc and admin-cli a second time.
 readonly FAST_TARGETS=(--tests)
-readonly ALL_TESTS=(--tests --test '*' --bin triton-speech --bin triton-bench)
+# These need a separate command, because cargo ignores `--test` beside `--tests`.
+readonly SYSTEM_TARGETS=(--test '*' --bin triton-speech --bin triton-bench)
 # With a test target, the dependencies get the same features as for the tests.
 readonly ALL_PROGRAMS=(--bins --test '*')
 # The feature `system-tests` adds these modules to the targets of `make test`.
