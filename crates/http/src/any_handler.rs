@@ -32,7 +32,11 @@ macro_rules! routes {
         $crate::routes!(@names [] @modules [] $($($segment)+;)+)
     };
     (@names [$($name:ident)+] @modules []) => {
-        utoipa_axum::routes!($($name),+)
+        if $crate::bare_routes::are_wanted() {
+            utoipa_axum::paste! { $crate::bare_routes::join(vec![$($crate::bare_routes::of::<[<__path_ $name>], _>($name)),+]) }
+        } else {
+            utoipa_axum::routes!($($name),+)
+        }
     };
     // utoipa finds the description of the handler `name` in the type `__path_name`.
     (@names [$($done:ident)*] @modules [$($module:ident)*] $name:ident; $($rest:tt)*) => {{

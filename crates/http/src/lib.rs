@@ -2,6 +2,7 @@
 
 pub mod any_handler;
 pub mod background;
+pub mod bare_routes;
 mod clock;
 pub mod document;
 pub mod migration_step;

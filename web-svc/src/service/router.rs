@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use axum::{handler::Handler as _, middleware};
+use axum::{Router, handler::Handler as _, middleware};
 use triton_cluster::Cluster;
 use triton_http::{
-    Service, SiteGuard, document,
+    Service, SiteGuard, bare_routes, document,
     server::{health_routes, layers},
 };
 use utoipa::openapi::OpenApi;
@@ -34,24 +34,17 @@ pub(crate) fn service(
     guard: SiteGuard,
     https: Option<HttpsSite>,
 ) -> Service {
-    let (player, accounts) = (app.clone(), app.accounts.clone());
-    let (media, media_document) = media_routes().with_state(player.clone()).split_for_parts();
-    let account_routes = triton_accounts::routes().with_state(accounts.clone());
-    let reports = statistics::routes::player_routes().with_state(player.clone());
-    let (open, document) = open_routes().with_state(app.clone()).merge(account_routes).merge(reports).split_for_parts();
-    let (admin, admin_document) = jobs::routes::routes()
-        .merge(experience::routes::admin_routes())
-        .with_state(app.clone())
-        .merge(cluster.routes())
-        .merge(machines::routes::routes(app.clone(), cluster.clone()))
-        .merge(transfer::routes::routes(app, cluster.clone()))
-        .split_for_parts();
-    let (mut service, service_document) = health_routes::routes::<()>(readiness).split_for_parts();
+    let (player, accounts, cluster) = (app.clone(), app.accounts.clone(), cluster.clone());
+    let tables = move || route_tables(&app, &cluster, readiness.clone());
+    let [open, media, admin, mut service] = bare_routes::without_descriptions(&tables).map(Router::from);
     let https = https.map(Arc::new);
     if let Some(https) = &https {
         service = https.guard_metrics(service, &accounts).merge(https.routes(player.store.clone()));
     }
-    let docs = document::docs(|| assemble(document, [media_document, admin_document, service_document]));
+    let docs = document::docs(move || {
+        let [open, others @ ..] = tables().map(OpenApiRouter::into_openapi);
+        assemble(open, others)
+    });
     let open = layers::compress_json(accounts.identify(open)).merge(media);
     let admin = accounts.require_admin(admin);
     let page = site::routes::page::page.with_state(player.clone());
@@ -65,6 +58,21 @@ pub(crate) fn service(
         Some(https) => https.redirect_others(service, NAME),
         None => service,
     }
+}
+
+/// The routes for everybody, for players, for administrators, and those of the health.
+fn route_tables(app: &App, cluster: &Cluster, readiness: health_routes::Readiness) -> [OpenApiRouter; 4] {
+    let open = open_routes()
+        .with_state(app.clone())
+        .merge(triton_accounts::routes().with_state(app.accounts.clone()))
+        .merge(statistics::routes::player_routes().with_state(app.clone()));
+    let admin = jobs::routes::routes()
+        .merge(experience::routes::admin_routes())
+        .with_state(app.clone())
+        .merge(cluster.routes())
+        .merge(machines::routes::routes(app.clone(), cluster.clone()))
+        .merge(transfer::routes::routes(app.clone(), cluster.clone()));
+    [open, media_routes().with_state(app.clone()), admin, health_routes::routes(readiness)]
 }
 
 /// The service of a worker, which only reports its health.

@@ -1,5 +1,5 @@
 use triton_http::{
-    document,
+    bare_routes, document,
     server::health_routes::{self, Readiness},
 };
 use utoipa_axum::router::OpenApiRouter;
@@ -28,4 +28,18 @@ async fn document_and_swagger_ui_need_no_other_server() {
     assert!(page.contains("swagger-initializer.js") && start.contains("validatorUrl: null"), "{start}");
     let script = service.get("/docs/swagger-ui-bundle.js").await;
     assert!(script.status() == 200 && script.bytes().await.unwrap().len() > 500_000);
+}
+
+#[tokio::test]
+async fn routes_without_descriptions_answer_and_later_routes_are_described() {
+    let table = || health_routes::routes::<()>(Readiness::new(async || Ok(()))).split_for_parts();
+    let (router, bare) = bare_routes::without_descriptions(table);
+    let (_, described) = table();
+
+    assert_eq!(Service::start(router).await.get("/healthz").await.status(), 200);
+    assert!(bare.paths.paths.keys().eq(described.paths.paths.keys()));
+    for (document, has_responses) in [(bare, false), (described, true)] {
+        let responses = &document.paths.paths["/healthz"].get.as_ref().unwrap().responses;
+        assert_eq!(!responses.responses.is_empty(), has_responses);
+    }
 }
