@@ -21,22 +21,22 @@ readonly STAGES=(
   "test page 120 beside : $PAGE $PAGE/tests"
   'test build 870'
   'test repository 30'
-  'test unit 120 : rust'
+  'test unit 150 beside : rust'
   'test hooks 5 beside'
   "test commands 90 beside : $SERVER docs"
+  "test journey 45 beside : $IN_BROWSER"
   "test api 510 : rust $PAGE"
-  "test journey 30 : $IN_BROWSER"
   'test-system install-system 180 beside'
-  'test-system ci-cache 45 beside : .ci/run'
   'test-system build-system 210'
-  "test-system promises 150 : $SERVER checkers"
-  "test-system cluster-commands 45 : $SERVER README.md"
-  "test-system integration 930 : rust $PAGE/index.html"
+  "test-system promises 270 : $SERVER checkers"
+  'test-system ci-cache 45 beside : .ci/run'
+  "test-system cluster-commands 45 beside : $SERVER README.md"
+  "test-system integration 1200 : rust $PAGE/index.html"
   'test-system ffmpeg7-cuts 60 : rust'
   'test-system short-faults 120 : rust'
-  "test-system help 15 : $IN_BROWSER docs"
-  "test-system browser 360 : $IN_BROWSER"
-  "test-system checkers 120 : $SERVER $PAGE checkers"
+  "test-system browser 900 : $IN_BROWSER"
+  "test-system help 45 beside : $IN_BROWSER docs"
+  "test-system checkers 180 : $SERVER $PAGE checkers"
   'test-release build-release 0'
   'test-release translations 0'
   'test-release first-commands 0'
@@ -120,7 +120,11 @@ stage_promises() { with_quick_ffmpeg scripts/promises.sh; }
 
 stage_cluster_commands() { with_quick_ffmpeg scripts/readme-cluster.sh; }
 
-stage_integration() { with_one_priority scripts/rust-tests.sh "($RUST_TESTS) & ($INTEGRATION_TESTS)"; }
+# Most of these tests wait for processes and time limits, so three run for each processor.
+stage_integration() {
+  export RUST_TEST_THREADS="${RUST_TEST_THREADS:-$((3 * $(nproc)))}"
+  with_one_priority scripts/rust-tests.sh "($RUST_TESTS) & ($INTEGRATION_TESTS)"
+}
 
 stage_ffmpeg7_cuts() {
   if [ ! -x .run/ffmpeg7/bin/ffmpeg ]; then
@@ -291,7 +295,7 @@ run_stage() {
   [[ "$2" != install* && "$2" != build* ]] || return "$status"
 }
 
-# Checks, commands and downloads leave a processor idle, and so does the end of a build. So the stages in `beside` run during the next one.
+# Short stages and downloads leave a processor idle, and so does the end of a build. So the stages in `beside` run during the next one.
 run_beside() {
   local row
   # shellcheck disable=SC2086 # a row has several words
@@ -339,7 +343,7 @@ for row in "${STAGES[@]%% :*}"; do
   if [ "$manner" = beside ]; then
     beside+=("$row")
     continue
-  elif [[ "$stage" =~ ^(clippy|build|api|build-system)$ ]]; then
+  elif [[ "$stage" =~ ^(clippy|build|api|build-system|integration|checkers)$ ]]; then
     # Unlike background jobs, both parts of a pipeline get Ctrl-C, and the failure of either counts.
     run_beside >&2 | run_stage "$tier" "$stage" "$budget"
   else

@@ -14,7 +14,8 @@ export default defineConfig({
   reporter: process.env.PLAYWRIGHT_JUNIT_OUTPUT_FILE ? [['list'], ['junit', { stripANSIControlSequences: true }]] : 'list',
   forbidOnly: Boolean(process.env.CI),
   fullyParallel: true,
-  workers: '100%',
+  // A test waits for about a third of its time, for example while a video plays.
+  workers: '150%',
   // A retry would hide a rare failure of the product.
   retries: 0,
   timeout: 5 * PATIENCE_MS,
