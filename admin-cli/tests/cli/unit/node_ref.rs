@@ -1,43 +1,12 @@
 //! Unit tests of `node_ref`.
 
 use admin_cli::{failure::Failure, node_ref::pick};
-use triton_api::{
-    NodeId,
-    rest::{
-        cluster::{Node, NodeHealth},
-        layout::NodeState,
-    },
-};
+use triton_api::{NodeId, rest::cluster::Node};
+
+use crate::rebalance_cli;
 
 fn node(bits: u128, url: &str) -> Node {
-    Node {
-        id: NodeId::from_u128(bits),
-        url: url.parse().unwrap(),
-        zone: "default".to_owned(),
-        machine: None,
-        same_disk_as: None,
-        weight: 100,
-        tls: false,
-        state: NodeState::Active,
-        health: NodeHealth::Up,
-        health_since: None,
-        wrong_secret: false,
-        found_instead: None,
-        used_bytes: 0,
-        capacity_bytes: 0,
-        free_bytes: None,
-        kept_bytes: None,
-        blobs: 0,
-        partitions: 0,
-        staged: false,
-        quarantined: 0,
-        orphans: 0,
-        reconciling: false,
-        disk: None,
-        scrub: None,
-        version: None,
-        commit: None,
-    }
+    Node { id: NodeId::from_u128(bits), url: url.parse().unwrap(), ..rebalance_cli::node(false) }
 }
 
 #[test]

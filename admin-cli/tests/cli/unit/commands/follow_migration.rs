@@ -1,27 +1,19 @@
 //! Unit tests of `follow_migration`.
 
 use admin_cli::follow_migration::line;
-use triton_api::{
-    Epoch,
-    rest::rebalance::{Rebalance, RebalancePhase},
-};
+use triton_api::rest::rebalance::{Rebalance, RebalancePhase};
+
+use crate::rebalance_cli::state;
 
 fn moving() -> Rebalance {
     Rebalance {
-        phase: RebalancePhase::Migrating,
-        epoch: Epoch::new(3),
         partitions_done: 12,
         partitions_total: 410,
         bytes_done: 5 << 20,
         bytes_total: 1 << 30,
         bytes_per_second: 10 << 20,
         eta_seconds: Some(102),
-        errors: Vec::new(),
-        staged: Vec::new(),
-        reason: None,
-        aborting: false,
-        full_nodes: Vec::new(),
-        last: None,
+        ..state(RebalancePhase::Migrating, 3)
     }
 }
 
