@@ -58,6 +58,17 @@ impl Site {
         self.temporary.path().join("data")
     }
 
+    /// The folder for its temporary files.
+    pub fn work_dir(&self) -> PathBuf {
+        self.data_dir().join("work/tritontube-tmp")
+    }
+
+    /// Its temporary files.
+    pub fn temporary_files(&self) -> Vec<PathBuf> {
+        let files = std::fs::read_dir(self.work_dir()).unwrap().map(|entry| entry.unwrap().path());
+        files.filter(|file| !file.ends_with("CACHEDIR.TAG")).collect()
+    }
+
     /// A client of the service.
     pub fn client(&self) -> WebClient {
         WebClient::new(caller(), &self.origin)

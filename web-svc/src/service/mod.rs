@@ -10,6 +10,7 @@ pub(crate) mod open_storage;
 pub mod recover;
 pub mod router;
 pub mod send_queues;
+mod work_dir;
 
 use std::{
     fs::File,
@@ -49,6 +50,7 @@ use self::{
     listeners::{Listeners, RtmpListeners},
     open_metadata::Metadata,
     open_storage::Node,
+    work_dir::WorkDir,
 };
 use crate::{
     app::{App, AppParts},
@@ -101,6 +103,7 @@ pub struct Running {
     is_on_nodes: bool,
     captions: CaptionIndex,
     metadata: Metadata,
+    _work_dir: WorkDir,
     _lock: File,
 }
 
@@ -132,6 +135,7 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
     dirs::make_dir(&config.data_dir)?;
     let lock = dirs::lock(&config.data_dir)?;
     dirs::keep_private(&config.data_dir);
+    let work_dir = WorkDir::open(&config.data_dir)?;
     let process = Uuid::now_v7();
     let metadata = Metadata::open(config, process, description(config, process)).await?;
 
@@ -155,7 +159,8 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
     let (sources, source_listener) = Sources::bind(ring.clone()).await.map_err(StartError::Sources)?;
     let accounts = accounts(config, address, &metadata, secret.clone(), smtp.is_some())?;
     let live = Live::new(config.live.settings(rtmp_addresses, config.keeps_live_frames));
-    let mut app = build_app(config, &metadata, accounts, ring, sources.clone(), live, &tasks, stop.clone()).await?;
+    let mut app =
+        build_app(config, &metadata, accounts, ring, sources.clone(), live, &work_dir, &tasks, stop.clone()).await?;
     app.smtp = smtp;
     app.requests_ended = requests_ended.clone();
     if let Some(renewer) = renewer {
@@ -191,6 +196,7 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
         is_on_nodes,
         captions,
         metadata,
+        _work_dir: work_dir,
         _lock: lock,
     })
 }
@@ -223,6 +229,7 @@ async fn build_app(
     ring: Ring,
     sources: Sources,
     live: Live,
+    work_dir: &WorkDir,
     tasks: &TaskTracker,
     stop: CancellationToken,
 ) -> Result<AppParts, StartError> {
@@ -269,7 +276,7 @@ async fn build_app(
         shared_threads: SharedThreads::default(),
         membership: metadata.membership.clone(),
         process_id: metadata.membership.own_id().into(),
-        work_dir: Arc::new(dirs::fresh_work_dir(&config.data_dir)?),
+        work_dir: Arc::new(work_dir.path.clone()),
         video_disk: open_storage::video_disk(config).map(Into::into),
         exports_dir: Arc::new(config.data_dir.join("exports")),
         keep_jobs_for: config.keep_jobs_for(),

@@ -4,6 +4,7 @@ pub(crate) mod access;
 pub(crate) mod accounts;
 pub(crate) mod collections;
 mod comments;
+mod data_folder;
 mod https;
 mod imported_rows;
 mod languages;

@@ -16,6 +16,7 @@ use std::sync::{
 use tokio::sync::watch;
 use triton_media::{PipelineError, speech::Engines};
 
+pub(crate) use self::model_store::is_model_file;
 use self::{error::SpeechError, model_store::StoredModel};
 pub use self::{
     models::{ModelChoice, ModelChoiceError},

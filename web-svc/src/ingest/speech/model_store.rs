@@ -26,6 +26,7 @@ const RESERVE_BYTES: u64 = 1024 * MIB;
 pub(super) const PARAKEET_MIB: u32 = 1300;
 const MODEL_SUFFIX: &str = ".ggml";
 const DOWNLOAD_SUFFIX: &str = ".download";
+const SCRATCH: &str = "unfinished.ggml";
 
 pub(super) struct ModelStore {
     dir: PathBuf,
@@ -92,7 +93,7 @@ impl ModelStore {
     /// Converts and stores a model. Then deletes its download.
     pub(super) async fn add(&self, source: &Source, program: &Program) -> Result<StoredModel, SpeechError> {
         // The sandbox lets the program write to a whole directory, so the other models must not be in it.
-        let scratch = self.dir.join(format!("unfinished{MODEL_SUFFIX}"));
+        let scratch = self.dir.join(SCRATCH);
         delete(&scratch).await;
         self.require_space(source, 0).await?;
         let unfinished = scratch.join("model");
@@ -122,9 +123,7 @@ impl ModelStore {
     pub(super) async fn delete_all_but(&self, kept: &[StoredModel]) {
         for name in self.names().await {
             let path = self.dir.join(&name);
-            if kept.iter().all(|model| model.path != path)
-                && (name.ends_with(MODEL_SUFFIX) || name.ends_with(DOWNLOAD_SUFFIX))
-            {
+            if kept.iter().all(|model| model.path != path) && is_model_file(&name) {
                 delete(&path).await;
             }
         }
@@ -166,6 +165,15 @@ impl StoredModel {
             Family::Parakeet => PARAKEET_MIB,
         }
     }
+}
+
+/// Returns true for the names that this store creates. Other programs use the same suffixes.
+pub(crate) fn is_model_file(name: &str) -> bool {
+    let ends_with_hex = |suffix: &str, separator: char, digits: usize| {
+        let last_part = name.strip_suffix(suffix).and_then(|stem| stem.rsplit_once(separator));
+        last_part.is_some_and(|(_, hex)| hex.len() == digits && hex.bytes().all(|byte| byte.is_ascii_hexdigit()))
+    };
+    name == SCRATCH || ends_with_hex(MODEL_SUFFIX, '.', 2 * blake3::OUT_LEN) || ends_with_hex(DOWNLOAD_SUFFIX, '-', 8)
 }
 
 /// Identifies the files by their sizes and times, because reading them at every start would take too long.

@@ -27,7 +27,7 @@ async fn post(web: &Site, name: &str, content: Vec<u8>) -> (u16, Value) {
 async fn assert_nothing_left(web: &Site) {
     web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
     assert!(web.videos().await.is_empty());
-    let files: Vec<_> = std::fs::read_dir(web.data_dir().join("work")).unwrap().collect();
+    let files = web.temporary_files();
     assert!(files.is_empty(), "{files:?}");
 }
 

@@ -69,8 +69,7 @@ pub(crate) async fn assert_nothing_left(web: &WebService, memory_before_kib: u64
     }
     web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;
     assert!(web.videos().await.is_empty());
-    let files = || std::fs::read_dir(web.data_dir().join("work")).unwrap().count();
-    eventually(SETTLE_DEADLINE, || async { files() == 0 }).await;
+    eventually(SETTLE_DEADLINE, || async { web.temporary_files().is_empty() }).await;
     let growth = || memory_kib(web).saturating_sub(memory_before_kib);
     eventually(SETTLE_DEADLINE, || async { growth() < MEMORY_GROWTH_KIB_MAX }).await;
 }

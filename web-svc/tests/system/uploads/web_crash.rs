@@ -24,7 +24,7 @@ async fn transcoding_continues_after_a_kill() {
     let playback = video.playback.unwrap();
     assert_eq!(clips::complaints(&format!("{}{}", web.origin, playback.dash)), "");
     assert_eq!(clips::complaints(&format!("{}{}", web.origin, playback.hls)), "");
-    let files: Vec<_> = std::fs::read_dir(web.data_dir().join("work")).unwrap().collect();
+    let files = web.temporary_files();
     assert!(files.is_empty(), "{files:?}");
 }
 
