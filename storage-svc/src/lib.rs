@@ -27,4 +27,4 @@ pub use http::openapi;
 pub use machine::{parse_machine, shown_machine};
 pub use node_config::{Args, Config};
 pub use serve::{Running, StartError, serve};
-pub use store::{OpenError, StoreError, blob_file};
+pub use store::{OpenError, StoreError, blob_file, erase};

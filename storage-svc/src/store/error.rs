@@ -93,6 +93,12 @@ pub enum OpenError {
     /// The directory has files that do not belong to a storage node.
     #[error("{0} is neither empty nor the data directory of a storage node: choose an empty or a new directory")]
     Foreign(std::path::PathBuf),
+    /// The file system cannot name a file without replacing another one.
+    #[error(
+        "the file system of {path} has neither hard links nor RENAME_NOREPLACE, so no video could be stored there: \
+         choose a disk with ext4, XFS, Btrfs or ZFS ({source})"
+    )]
+    Unsupported { path: std::path::PathBuf, source: DiskError },
     /// The directory was written by another version.
     #[error("{path} has format version {found}, but this program only supports version {known}")]
     Version {

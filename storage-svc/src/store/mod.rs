@@ -34,6 +34,7 @@ use triton_api::{
     },
 };
 
+pub use disk::data_dir::erase;
 pub use error::{OpenError, StoreError};
 pub use format::offline::blob_file;
 pub(crate) use get::{BlobFile, OpenBlob};
@@ -178,8 +179,7 @@ impl Store {
 
     fn temporary_path(&self) -> PathBuf {
         // The directory is emptied at startup and locked from then on, so a counter makes unique names.
-        let number = self.temporaries.fetch_add(1, Ordering::Relaxed);
-        Path::new(disk::data_dir::TMP).join(format!("{number:016x}"))
+        disk::data_dir::temporary_path(self.temporaries.fetch_add(1, Ordering::Relaxed))
     }
 }
 

@@ -14,7 +14,6 @@ use super::{
     disk::data_dir::{self, BLOBS},
 };
 
-const SCRUB: &str = "scrub.json";
 const VERSION: u32 = 1;
 
 /// The content of `scrub.json`, also kept in memory.
@@ -59,7 +58,7 @@ impl ScrubState {
 impl Store {
     /// Loads the state of the previous process. If it cannot be read, the pass starts from the beginning.
     pub(super) fn load_scrub(&self) -> Result<(), StoreError> {
-        let content = self.disk.read_small(Path::new(SCRUB))?;
+        let content = self.disk.read_small(Path::new(data_dir::SCRUB))?;
         let known = content.and_then(|content| serde_json::from_slice::<ScrubState>(&content).ok());
         let known = known.filter(|state| state.v == VERSION && state.progress.position.get() < PARTITIONS);
         self.with_scrub(|state| {
@@ -75,7 +74,7 @@ impl Store {
             return Ok(());
         }
         let json = serde_json::to_vec(&self.with_scrub(|state| state.clone())).expect("a state is plain JSON");
-        Ok(data_dir::write_durably(&self.disk, Path::new(SCRUB), json)?)
+        Ok(data_dir::write_durably(&self.disk, Path::new(data_dir::SCRUB), json)?)
     }
 
     /// Reads or changes the state of the scrub.

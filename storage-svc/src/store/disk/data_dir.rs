@@ -17,6 +17,7 @@
 
 use std::{
     fs::{self, File},
+    io,
     path::{Path, PathBuf},
     sync::{
         Arc,
@@ -38,11 +39,17 @@ pub(crate) const QUARANTINE: &str = "quarantine";
 pub(crate) const ORPHANS: &str = "orphans";
 pub(crate) const INDEX: &str = "index";
 pub(crate) const LAYOUT: &str = "layout.json";
+pub(crate) const LEDGER: &str = "ledger.json";
+pub(crate) const SCRUB: &str = "scrub.json";
 pub(crate) const UPTIME: &str = "uptime.json";
 pub(crate) const TMP: &str = "tmp";
 const LOCK: &str = "lock";
 const NODE: &str = "node.json";
 const FORMAT_VERSION: u32 = 1;
+/// The small files of a node. The identity is last, because it has to outlast the others.
+const STATE_FILES: [&str; 5] = [LAYOUT, LEDGER, SCRUB, UPTIME, NODE];
+/// The length of the name of a blob in `tmp/`.
+const TEMPORARY_DIGITS: usize = 16;
 /// Files that a new directory may already contain. The root of an ext4 file system, for example, is never quite empty.
 const IGNORED_NAMES: [&str; 2] = [LOCK, "lost+found"];
 
@@ -77,8 +84,12 @@ impl DataDir {
         for folder in [BLOBS, TOMBSTONES, QUARANTINE, ORPHANS, TMP] {
             disk.make_dir(Path::new(folder))?;
         }
-        for name in disk.list(Path::new(TMP))? {
-            disk.unlink(&Path::new(TMP).join(name))?;
+        remove_temporaries(&disk)?;
+        if let Some(error) = refusal_to_publish(&disk) {
+            if known.is_none() {
+                return Err(OpenError::Unsupported { path: root.to_owned(), source: error });
+            }
+            disk.mark_read_only("the file system has neither hard links nor RENAME_NOREPLACE", &error);
         }
         // Everything visible from here on counts as durable. A killed process may have left names and directories that
         // were never synced, even the root's own name.
@@ -95,6 +106,49 @@ impl DataDir {
         };
         Ok(Self { disk: Arc::new(disk), id, partitions, _lock: lock })
     }
+}
+
+/// The path of the temporary file with this number.
+pub(crate) fn temporary_path(number: u64) -> PathBuf {
+    Path::new(TMP).join(format!("{number:0TEMPORARY_DIGITS$x}"))
+}
+
+/// The owner of a new directory may have a folder `tmp` there already.
+fn remove_temporaries(disk: &Disk) -> Result<(), DiskError> {
+    for name in disk.list(Path::new(TMP))? {
+        let is_numbered = name.len() == TEMPORARY_DIGITS && name.bytes().all(|byte| byte.is_ascii_hexdigit());
+        if is_numbered || STATE_FILES.contains(&name.as_str()) {
+            disk.unlink(&Path::new(TMP).join(name))?;
+        }
+    }
+    Ok(())
+}
+
+/// Tries the step with which every write ends. Other errors, such as that of a full disk, can pass.
+fn refusal_to_publish(disk: &Disk) -> Option<DiskError> {
+    let [draft, published] = [u64::MAX - 1, u64::MAX].map(temporary_path);
+    disk.create(&draft).ok()?;
+    let outcome = disk.publish(&draft, &published);
+    disk.unlink(if outcome.is_ok() { &published } else { &draft }).ok();
+    outcome.err().filter(DiskError::is_unsupported)
+}
+
+/// Deletes the files of a stopped node. Other files stay, and so does the directory if it is a mount or a link.
+pub fn erase(root: &Path) -> io::Result<()> {
+    let unless_missing = |result: io::Result<()>| match result {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+        result => result,
+    };
+    for folder in [BLOBS, TOMBSTONES, QUARANTINE, ORPHANS, INDEX] {
+        unless_missing(fs::remove_dir_all(root.join(folder)))?;
+    }
+    for file in STATE_FILES.into_iter().chain([LOCK]) {
+        unless_missing(fs::remove_file(root.join(file)))?;
+    }
+    // These succeed only for an empty directory.
+    fs::remove_dir(root.join(TMP)).ok();
+    fs::remove_dir(root).ok();
+    Ok(())
 }
 
 /// The partition directories that exist durably. A running node creates all of them with one sync ([`Self::make_all`]).

@@ -53,6 +53,12 @@ impl DiskError {
         matches!(self.source.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
     }
 
+    /// Returns true if the file system lacks the operation. `link` reports this as a missing permission.
+    fn is_unsupported(&self) -> bool {
+        use rustix::io::Errno;
+        matches!(Errno::from_io_error(&self.source), Some(Errno::PERM | Errno::NOTSUP | Errno::NOSYS))
+    }
+
     pub(crate) fn is_short(&self) -> bool {
         self.source.kind() == io::ErrorKind::UnexpectedEof
     }

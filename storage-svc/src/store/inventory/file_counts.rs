@@ -24,13 +24,12 @@ use crate::store::{
     Store, StoreError,
     disk::{
         FileMetadata, Stamp,
-        data_dir::{self, BLOBS, TOMBSTONES},
+        data_dir::{self, BLOBS, LEDGER, TOMBSTONES},
     },
     format::{file_name::file_name, payload_bytes_of},
     index::{Entry, Listing, PartitionDir, Pass, Summary},
 };
 
-const LEDGER: &str = "ledger.json";
 const VERSION: u32 = 1;
 /// Number of threads that visit the partitions at startup.
 const THREADS: u16 = 8;

@@ -2,7 +2,12 @@
 
 use std::fs;
 
-use super::*;
+use rustix::io::Errno;
+
+use super::{
+    scripted::{Call, FaultKind, Scripted},
+    *,
+};
 use crate::store::OpenError;
 
 #[test]
@@ -20,6 +25,50 @@ fn foreign_directory_is_not_changed() {
     fs::write(dir.path().join("thesis.txt"), "years of work").unwrap();
     assert!(matches!(Store::open(dir.path(), None), Err(OpenError::Foreign(_))));
     assert!(!dir.path().join("blobs").exists());
+}
+
+#[test]
+fn foreign_files_in_tmp_stay() {
+    let dir = tempfile::tempdir().unwrap();
+    fs::create_dir(dir.path().join("tmp")).unwrap();
+    fs::write(dir.path().join("tmp/thesis.txt"), "years of work").unwrap();
+    open(dir.path());
+    assert_eq!(names_in(&dir.path().join("tmp")), ["thesis.txt"]);
+}
+
+#[test]
+fn erasing_leaves_only_foreign_files() {
+    let (dir, store) = temporary();
+    put(&store, "a", b"x").unwrap();
+    store.save_ledger(None).unwrap();
+    store.save_uptime().unwrap();
+    drop(store);
+    fs::write(dir.path().join("thesis.txt"), "years of work").unwrap();
+    data_dir::erase(dir.path()).unwrap();
+    assert_eq!(names_in(dir.path()), ["thesis.txt"]);
+}
+
+fn open_without_hard_links(dir: &Path) -> Result<Store, OpenError> {
+    let files = Scripted::new(dir);
+    files.fault_always(Call::Publish, "", FaultKind::Error(Errno::PERM));
+    Store::open_on(files, dir, Some(0))
+}
+
+#[test]
+fn new_directory_without_hard_links_is_refused() {
+    let dir = tempfile::tempdir().unwrap();
+    let error = open_without_hard_links(dir.path()).unwrap_err();
+    assert!(error.to_string().contains("neither hard links"), "{error}");
+}
+
+#[test]
+fn used_directory_without_hard_links_is_read_only() {
+    let (dir, store) = temporary();
+    put(&store, "a", b"x").unwrap();
+    drop(store);
+    let store = open_without_hard_links(dir.path()).unwrap();
+    assert_eq!(get(&store, "a").unwrap().as_ref(), b"x");
+    assert_eq!(store.disk_state().unwrap(), triton_api::rest::storage::DiskState::ReadOnly);
 }
 
 #[test]

@@ -81,7 +81,7 @@ pub async fn move_storage(config: &Config, args: &MoveArgs) -> Result<String, Mo
     if report.is_source_deleted && is_embedded_source {
         // Its tombstones would refuse a move back.
         let dir = config.node(None).dir;
-        std::fs::remove_dir_all(&dir).map_err(|source| MoveError::NodeDirectory { dir, source })?;
+        storage_svc::erase(&dir).map_err(|source| MoveError::NodeDirectory { dir, source })?;
     }
     if args.json { Ok(format!("{}\n", serde_json::json!(report))) } else { Ok(report.to_string()) }
 }
