@@ -6,9 +6,6 @@
 
 use std::path::Path;
 
-use rustix::fd::OwnedFd;
-use rustix::fs::{CWD, FileType, Mode, OFlags, mknodat, open};
-use rustix::io::Errno;
 use tokio_util::sync::CancellationToken;
 use triton_media_plan::{AudioTrack, Demuxer, SourceInfo, Timestamp};
 
@@ -16,13 +13,14 @@ use crate::{
     Pipeline,
     ffmpeg::{
         command::Arguments,
-        runner::{Invocation, RunError, Sink, run, run_with_input},
+        runner::{Invocation, RunError, Sink, run_with_input},
     },
     probe::source::Source,
 };
 
-/// The name of the pipe in the working directory of the first run.
-const PIPE: &str = "sound.pipe";
+/// The first run writes to the descriptor of its standard input, because its output carries the progress. Some file
+/// systems have no named pipes.
+const PIPE: &str = "pipe:0";
 /// Added to all times in the pipe. The format in between does not support negative times, but audio may begin before
 /// the video.
 const OFFSET_SECONDS: u32 = 3600;
@@ -77,7 +75,7 @@ impl Clock {
 }
 
 impl Pipeline {
-    /// Prepares both runs, connected by a pipe in `directory`, for `media_seconds` of audio.
+    /// Prepares both runs, connected by a pipe, for `media_seconds` of audio.
     pub(crate) fn audio_feed(
         &self,
         source: &Source,
@@ -176,19 +174,23 @@ impl AudioFeed {
 /// Runs both commands until the second one ends.
 ///
 /// # Cancel safety
-/// The same as for [`run`].
+/// The same as for [`run_with_input`].
 pub(crate) async fn run_with_feed(
     feed: &Invocation,
     invocation: &Invocation,
     cancel: &CancellationToken,
     sink: &mut dyn Sink,
 ) -> Result<String, RunError> {
-    let (pipe, input) = open_pipe(&feed.directory)?;
+    let no_pipe = |source| RunError::Start { program: "the pipe for audio".to_owned(), source };
+    let (input, pipe) = std::io::pipe().map_err(no_pipe)?;
+    let output = pipe.try_clone().map_err(no_pipe)?;
+    // The first run must not fail with a broken pipe when the second one needs no more.
+    let _reader = input.try_clone().map_err(no_pipe)?;
     // While the first run reads a part without audio, only the bytes of the source show progress.
     let invocation = Invocation { source: feed.source.clone(), partners: feed.partners.clone(), ..invocation.clone() };
     let (cancel_first, cancel_second) = (cancel.child_token(), cancel.child_token());
     let first = async {
-        let outcome = run(feed, &cancel_first, &mut |_: &[u8]| Ok(true)).await;
+        let outcome = run_with_input(output.into(), feed, &cancel_first, &mut |_: &[u8]| Ok(true)).await;
         if outcome.is_err() {
             // The audio is incomplete, so stop the second run, too.
             cancel_second.cancel();
@@ -208,18 +210,6 @@ pub(crate) async fn run_with_feed(
         (Ok(_) | Err(RunError::Cancelled), outcome) => outcome,
         (Err(error), _) => Err(error),
     }
-}
-
-/// Creates the pipe and opens it twice: for reading and writing, which keeps it from ending, and for reading only.
-fn open_pipe(directory: &Path) -> Result<(OwnedFd, OwnedFd), RunError> {
-    let path = directory.join(PIPE);
-    let open = |flags| open(&path, flags | OFlags::CLOEXEC, Mode::empty());
-    let opened = match mknodat(CWD, &path, FileType::Fifo, Mode::RUSR | Mode::WUSR, 0) {
-        // The pipe may exist from an earlier attempt.
-        Ok(()) | Err(Errno::EXIST) => open(OFlags::RDWR).and_then(|both| Ok((both, open(OFlags::RDONLY)?))),
-        Err(error) => Err(error),
-    };
-    opened.map_err(|error| RunError::Start { program: "the pipe for audio".to_owned(), source: error.into() })
 }
 
 #[cfg(test)]
@@ -259,20 +249,20 @@ mod tests {
 
     #[tokio::test]
     async fn first_run_is_stopped_when_the_second_one_ends() {
-        assert_eq!(run_scripts("yes > sound.pipe", "head -c 9 >&2").await.unwrap(), "y\ny\ny\ny\ny");
+        assert_eq!(run_scripts("yes >&0", "head -c 9 >&2").await.unwrap(), "y\ny\ny\ny\ny");
     }
 
     #[tokio::test]
     async fn second_run_reads_to_the_end_of_the_pipe() {
         // The second run begins to read long after the first one has ended.
-        assert_eq!(run_scripts("echo a > sound.pipe", "sleep 0.3; cat >&2; echo b >&2").await.unwrap(), "a\nb");
+        assert_eq!(run_scripts("echo a >&0", "sleep 0.3; cat >&2; echo b >&2").await.unwrap(), "a\nb");
     }
 
     #[tokio::test]
     async fn long_part_without_audio_is_not_a_stall() {
         let directory = tempfile::tempdir().unwrap();
         let source = Source::new("http://127.0.0.1:1/a".parse().unwrap()).unwrap();
-        let first = shell("sleep 2; echo a > sound.pipe", directory.path());
+        let first = shell("sleep 2; echo a >&0", directory.path());
         let first = Invocation { source: Some(source.clone()), ..first };
         let second = Invocation { stall_time_max: Duration::from_secs(1), ..shell("cat >&2", directory.path()) };
         let reading = async {
@@ -291,7 +281,7 @@ mod tests {
     #[tokio::test]
     async fn failure_of_one_run_is_returned_and_ends_the_other() {
         let RunError::Failed { stderr, .. } =
-            run_scripts("echo a > sound.pipe; echo damaged >&2; exit 1", "cat").await.unwrap_err()
+            run_scripts("echo a >&0; echo damaged >&2; exit 1", "cat").await.unwrap_err()
         else {
             panic!()
         };
