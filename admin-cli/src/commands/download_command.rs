@@ -90,10 +90,19 @@ impl Target {
         let len_bytes = copy(&mut download, &mut draft, unwritable).await?;
         let path = paths.into_iter().find(|path| path.symlink_metadata().is_err());
         let path = path.ok_or_else(|| unwritable(io::ErrorKind::AlreadyExists.into()))?;
-        draft.persist_noclobber(&path).map_err(|error| unwritable(error.error))?;
+        publish(draft, &path).map_err(unwritable)?;
         let path = path.to_string_lossy();
         session.output.show(&json!({"path": path, "len_bytes": len_bytes}), |_| plain(&path))
     }
+}
+
+/// Names the file, and replaces no other one.
+fn publish(draft: tempfile::NamedTempFile, path: &Path) -> io::Result<()> {
+    let Err(failed) = draft.persist_noclobber(path) else { return Ok(()) };
+    // On a stick without hard links, an empty file has to reserve the name.
+    std::fs::File::create_new(path)?;
+    failed.file.persist(path)?;
+    Ok(())
 }
 
 async fn copy(
