@@ -11,7 +11,7 @@ pub mod node_authority;
 mod web;
 mod wrong_secret;
 
-use std::{pin::pin, time::Duration};
+use std::{pin::pin, sync::Arc, time::Duration};
 
 use bytes::Bytes;
 use futures_util::{Stream, StreamExt as _};
@@ -150,6 +150,8 @@ pub struct Caller {
     is_for_node: bool,
     /// True in the client of a storage node that is reached with TLS.
     uses_node_tls: bool,
+    /// Headers for every request.
+    headers: Arc<[(HeaderName, HeaderValue)]>,
     trace: fn(&mut HeaderMap),
 }
 
@@ -177,6 +179,7 @@ impl Caller {
             node_tls: NodeTls::default(),
             is_for_node: false,
             uses_node_tls: false,
+            headers: Arc::default(),
             trace,
         })
     }
@@ -199,7 +202,7 @@ impl Caller {
 
     /// Starts a request. [`Self::send`] signs it.
     pub(crate) fn request(&self, method: Method, url: &str) -> RequestBuilder {
-        let mut headers = HeaderMap::new();
+        let mut headers: HeaderMap = self.headers.iter().cloned().collect();
         (self.trace)(&mut headers);
         self.http.request(method, url).headers(headers)
     }

@@ -5,6 +5,7 @@ pub(crate) mod blob_body;
 mod blob_headers;
 mod blobs;
 pub(crate) mod encryption;
+mod node_guard;
 mod node_status;
 mod orphan_routes;
 mod partition_routes;
@@ -40,7 +41,8 @@ use signature_guard::Guard;
 const NAME: &str = "storage-svc";
 const TITLE: &str = "TritonTube storage node";
 const DESCRIPTION: &str = "Immutable blobs on one disk. A key has one content for ever; every byte that leaves a node was \
-     verified; an acknowledged write is on the disk.";
+     verified; an acknowledged write is on the disk. A request may name its node in the header `triton-node`, and any \
+     other node then answers 503.";
 const TAGS: [(&str, &str); 3] = [
     ("blobs", "Immutable blobs by key."),
     ("partitions", "What the node holds, and moving it between nodes."),
@@ -80,6 +82,7 @@ pub(crate) fn service(node: Node, guard: Guard, address: SocketAddr) -> Service 
 fn router(node: Node, guard: Guard, site: &SiteGuard) -> Router {
     let (blobs, document) = signed_routes().with_state(node.clone()).split_for_parts();
     let blobs = blobs.route_layer(middleware::from_fn_with_state(node.clone(), track_request));
+    let blobs = blobs.route_layer(middleware::from_fn_with_state(node.clone(), node_guard::guard));
     let (public, public_document) = health_routes::routes(node_status::readiness(node)).split_for_parts();
     let docs = document::docs(|| finish(document.merge_from(public_document)));
     let router = guard.protect(blobs).merge(public).merge(docs);

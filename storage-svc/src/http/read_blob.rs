@@ -118,7 +118,12 @@ impl<'a> FastPath<'a> {
         let request = ReadRequest::from_headers(headers);
         let id = PieceId::at(&key, request.start());
         let is_background = headers.contains_key(BACKGROUND_HEADER);
-        (!is_background && cache.contains(id)).then_some(Self { node, cache, id, request })
+        (!is_background && cache.contains(id) && super::node_guard::is_intended(node, headers)).then_some(Self {
+            node,
+            cache,
+            id,
+            request,
+        })
     }
 
     /// The response, or `None` if it needs more than this piece or access to the disk.

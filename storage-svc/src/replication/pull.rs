@@ -90,15 +90,18 @@ async fn step(node: &Node, partition: PartitionId, request: PullRequest) -> Resu
     let from = source(node, &request)?;
     let source = node.client(&from);
     let page = timeout(PAGE_TIMEOUT, source.inventory_page(partition, request.cursor.as_deref(), PAGE_ENTRIES)).await;
-    let (page, answered_by) = page.map_err(|_| PullError::Timeout)?.map_err(PullError::Source)?;
-    let found = match answered_by {
-        Some(id) => id,
-        None => source.info().await.map_err(PullError::Source)?.id,
+    let page = page.map_err(|_| PullError::Timeout)?;
+    let found = match &page {
+        Ok((_, Some(id))) => *id,
+        // Older nodes do not name themselves, and neither does a refusal.
+        Ok((_, None)) | Err(ClientError::Problem(_)) => source.info().await.map_err(PullError::Source)?.id,
+        Err(_) => from.id,
     };
     // If an empty node answers at this address, the pull would otherwise succeed without copying anything.
     if found != from.id {
         return Err(PullError::WrongSource { url: from.url, expected: from.id, found });
     }
+    let (page, answered_by) = page.map_err(PullError::Source)?;
     MigrationStep::PageListed.reached();
     let epoch = request.epoch;
     let store = node.store.clone();

@@ -87,3 +87,25 @@ async fn a_node_marked_down_serves_no_reads_until_it_is_active_again() {
     eventually(Duration::from_secs(20), || async { read().await.0 != 503 }).await;
     assert_eq!(read().await.0, 404);
 }
+
+/// A node whose disk is not mounted starts as a new one at the same address.
+#[tokio::test]
+async fn node_only_describes_itself_to_requests_for_another_one() {
+    let node = Node::start().await;
+    node.put("a", "x").await;
+    // This brings the blob into the cache, which answers without the router.
+    node.client.get(&key("a"), None).await.unwrap();
+    let former = LayoutNode { id: triton_api::NodeId::generate(), ..node.member() };
+    let client = NodeClient::of(&triton_testkit::caller(), &former);
+    let refusals = [
+        client.put(&key("b"), BlobHash::of(b"x"), Bytes::from("x"), Epoch::new(1)).await.unwrap_err(),
+        client.get(&key("a"), None).await.unwrap_err(),
+        client.get(&key("missing"), None).await.unwrap_err(),
+        client.delete(&key("a"), Epoch::new(1)).await.unwrap_err(),
+    ];
+    for refusal in refusals {
+        assert_eq!(refusal.problem_type(), Some(triton_api::ProblemType::Unavailable), "{refusal}");
+    }
+    let info = client.info().await.unwrap();
+    assert_eq!((info.id, info.blobs), (node.running.id(), 1));
+}

@@ -55,3 +55,16 @@ async fn service_leaves_the_temporary_files_of_another_one_in_a_shared_place() {
     assert!(link.is_symlink());
     assert_eq!(first.temporary_files().len(), 1);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn empty_mount_point_takes_no_upload() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut web = TestApp::start(NO_ENCODING).await;
+    web.stop().await;
+    fs::rename(web.data_dir().join("node"), web.data_dir().join("disk")).unwrap();
+    web.restart().await;
+    let clip = fs::read(triton_testkit::clips::clip(dir.path(), "a.mp4", 1, "64x64")).unwrap();
+    let refusal = web.client().upload(None, None, reqwest::multipart::Part::bytes(clip).file_name("a.mp4")).await;
+    assert_eq!(refusal.unwrap_err().problem_type(), Some(triton_api::ProblemType::Unavailable));
+    assert_eq!(web.node().info().await.unwrap().blobs, 0);
+}

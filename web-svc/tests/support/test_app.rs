@@ -59,12 +59,17 @@ impl TestApp {
         app
     }
 
-    /// Stops the service cleanly, and starts it again. A test of a crash needs a `WebService`.
-    pub(crate) async fn restart(&mut self) {
+    /// Stops the service cleanly. A test of a crash needs a `WebService`.
+    pub(crate) async fn stop(&mut self) {
         if let Some((runtime, running)) = self.service.take() {
             runtime.spawn(running.stop()).await.unwrap();
             end(runtime);
         }
+    }
+
+    /// Starts the service again, after a clean stop.
+    pub(crate) async fn restart(&mut self) {
+        self.stop().await;
         let (config, runtime) = (self.config(), Builder::new_multi_thread().worker_threads(2).enable_all().build());
         LOG.get_or_init(|| {
             let file = tempfile::tempfile().unwrap();

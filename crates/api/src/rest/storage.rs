@@ -49,7 +49,8 @@ pub const HASH_HEADER: &str = "triton-blake3";
 /// The request header of reads that copy a blob to another node. They are throttled while there are viewers.
 pub const BACKGROUND_HEADER: &str = "triton-background";
 
-/// The response header of an inventory with the id of the answering node. Nodes that send it have [`route::READ`].
+/// The id of a node. In a request, it names the intended node, and any other one refuses with 503. In the response of an
+/// inventory, it names the answering node. Nodes that send it have [`route::READ`].
 pub const NODE_HEADER: &str = "triton-node";
 
 /// The response header of a 404 for a deleted blob. No other node may serve the blob either.

@@ -69,9 +69,15 @@ impl NodeClient {
         Self { caller: Caller { is_for_node: true, ..caller }, url, is_background: false }
     }
 
-    /// Creates a client that reaches the node as the layout says.
+    /// Creates a client that reaches the node as the layout says. Another node at its address answers only [`Self::info`].
     pub fn of(caller: &Caller, node: &LayoutNode) -> Self {
-        Self::new(caller.clone(), node.url.clone()).with_tls(node.tls)
+        Self::new(caller.clone(), node.url.clone()).with_tls(node.tls).with_header(NODE_HEADER, node.id.to_string())
+    }
+
+    fn with_header(mut self, name: &'static str, value: String) -> Self {
+        let added = HeaderValue::try_from(value).ok().map(|value| (HeaderName::from_static(name), value));
+        self.caller.headers = self.caller.headers.iter().cloned().chain(added).collect();
+        self
     }
 
     /// The same client with or without TLS. With TLS, it never falls back to plain requests.
