@@ -109,7 +109,10 @@ impl Store {
         match error {
             StoreError::NotFound(key) => match self.is_deleted(&key) {
                 Ok(true) => StoreError::Deleted(key),
-                Ok(false) => StoreError::NotFound(key),
+                Ok(false) => {
+                    self.record_miss();
+                    StoreError::NotFound(key)
+                }
                 Err(error) => error,
             },
             error => error,

@@ -22,7 +22,7 @@ use std::{
     path::{Path, PathBuf},
     sync::{
         Arc, Mutex,
-        atomic::{AtomicU64, Ordering},
+        atomic::{AtomicBool, AtomicU64, Ordering},
     },
 };
 
@@ -63,6 +63,8 @@ pub(crate) struct Inner {
     disk: Arc<disk::Disk>,
     layout: KnownLayout,
     ledger: Ledger,
+    /// True if a read has missed since the counts were last compared with the files.
+    has_missed: AtomicBool,
     scrub: Mutex<verify_blobs::ScrubState>,
     quarantined: AtomicU64,
     orphans: AtomicU64,
@@ -105,6 +107,7 @@ impl Store {
             dir,
             layout,
             ledger: Ledger::new(),
+            has_missed: AtomicBool::new(false),
             scrub: Mutex::default(),
             quarantined: AtomicU64::new(quarantined),
             orphans: AtomicU64::new(orphans),

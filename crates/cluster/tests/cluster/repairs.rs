@@ -12,7 +12,7 @@ use triton_api::{BlobHash, BlobKey};
 use triton_placement::partition_of;
 use triton_testkit::{Program, StorageNode, eventually};
 
-use crate::test_cluster::{DEADLINE, WebService, default_settings};
+use crate::test_cluster::{DEADLINE, WebService, default_settings, quick_settings};
 
 /// The documented repair time with default settings.
 const REPAIRED_WITHIN: Duration = Duration::from_secs(60);
@@ -173,4 +173,18 @@ async fn returning_node_serves_no_deleted_blob_and_disturbs_no_reader() {
     };
     tokio::join!(reader, restart);
     assert!(nodes[1].process.log().contains("reconciliation ended"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn removed_files_are_copied_again_after_a_read_has_missed_one() {
+    let (dir, nodes) = (tempfile::tempdir().unwrap(), start_nodes(3, "0").await);
+    let urls: Vec<_> = nodes.iter().map(|node| node.url.clone()).collect();
+    let web = WebService::start(&dir, quick_settings(), &urls).await;
+    let content = web.write_blobs(4, BLOB_BYTES).await;
+    for key in content.blobs.keys() {
+        fs::remove_file(file_of(&nodes[0], key)).unwrap();
+    }
+    assert!(nodes[0].client().get(content.blobs.keys().next().unwrap(), None).await.is_err());
+    let is_repaired = || async { content.blobs.iter().all(|(key, hash)| is_intact(&nodes[0], key, hash)) };
+    eventually(REPAIRED_WITHIN, is_repaired).await;
 }

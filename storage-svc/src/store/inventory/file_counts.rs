@@ -62,6 +62,9 @@ struct LedgerEntry {
     tombstones_changed: Option<Stamp>,
 }
 
+/// The stamps of the directories of a partition: of its blobs, and of its tombstones.
+pub(super) type Stamps = (Option<Stamp>, Option<Stamp>);
+
 /// An operation that runs on every partition.
 type PartitionTask<'a> = &'a (dyn Fn(PartitionId) -> Result<(), StoreError> + Sync);
 
@@ -78,6 +81,7 @@ impl Store {
                 let changes = ledger.changes();
                 let LedgerEntry { blobs, bytes, tombstones, .. } = *entry;
                 ledger.store_tally(Tally { blobs, bytes, tombstones });
+                ledger.checked_stamps = Some(stamps);
                 if let Some(sum) = entry.blob_sum {
                     ledger.store_blob_sum(SetSum::from_digest(sum));
                 }
@@ -164,6 +168,7 @@ impl Store {
     /// Saves the index, and writes `ledger.json` unless nothing has changed since change count `saved_changes`. Returns
     /// the change count that was saved.
     pub(crate) fn save_ledger(&self, saved_changes: Option<u64>) -> Result<u64, StoreError> {
+        self.check_counts();
         self.save_index(1);
         let changes = self.ledger.changes();
         if saved_changes == Some(changes) || self.disk.is_read_only() {
@@ -176,16 +181,16 @@ impl Store {
         Ok(changes)
     }
 
-    /// `None` if a later change could get the same timestamp.
+    /// `None` if the directories have changed since their last check.
     fn ledger_entry(&self, partition: PartitionId) -> Result<Option<LedgerEntry>, StoreError> {
         // While the lock is held, no name is added or removed.
         let ledger = self.ledger.lock(partition);
         let Some(tally) = ledger.tally().filter(|_| !ledger.has_unsynced()) else { return Ok(None) };
-        let (blobs_changed, tombstones_changed) = self.stamps(partition)?;
-        let recent_since = Timestamp::now().as_nanosecond() - RECENT_CHANGE_NANOS;
-        if [blobs_changed, tombstones_changed].iter().flatten().any(|stamp| stamp.nanosecond() > recent_since) {
+        let stamps = self.stamps(partition)?;
+        if ledger.checked_stamps != Some(stamps) {
             return Ok(None);
         }
+        let (blobs_changed, tombstones_changed) = stamps;
         let Tally { blobs, bytes, tombstones } = tally;
         Ok(Some(LedgerEntry {
             partition,
@@ -199,7 +204,7 @@ impl Store {
         }))
     }
 
-    fn stamps(&self, partition: PartitionId) -> Result<(Option<Stamp>, Option<Stamp>), StoreError> {
+    pub(super) fn stamps(&self, partition: PartitionId) -> Result<Stamps, StoreError> {
         let stamp = |folder| self.disk.stamp_at(&data_dir::partition_path(folder, partition));
         Ok((stamp(BLOBS)?, stamp(TOMBSTONES)?))
     }
@@ -249,6 +254,12 @@ impl Store {
             }
         }
     }
+}
+
+/// Returns true if a later change could get the same timestamp.
+pub(super) fn is_recent((blobs, tombstones): Stamps) -> bool {
+    let recent_since = Timestamp::now().as_nanosecond() - RECENT_CHANGE_NANOS;
+    [blobs, tombstones].iter().flatten().any(|stamp| stamp.nanosecond() > recent_since)
 }
 
 /// Counts the blobs. Also returns the names whose length is still unknown.

@@ -2,6 +2,7 @@
 
 pub(crate) mod file_counts;
 pub(crate) mod partition_ledger;
+mod recount;
 pub(crate) mod set_digest;
 
 use std::{
@@ -175,6 +176,7 @@ impl Store {
     }
 
     pub(super) fn digests_at(&self, now: Instant) -> Vec<PartitionDigest> {
+        self.check_counts_after_miss();
         (0..PARTITIONS).filter_map(|partition| self.digest(PartitionId::new(partition), now)).collect()
     }
 

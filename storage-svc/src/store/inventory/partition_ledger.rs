@@ -13,7 +13,7 @@ use std::{
 
 use triton_api::{BlobHash, BlobKey, PartitionId, rest::layout::PARTITIONS};
 
-use super::set_digest::SetSum;
+use super::{file_counts::Stamps, set_digest::SetSum};
 use crate::store::{
     format::file_name::file_name,
     index::{Entry, Kind, Listing, PendingChanges, Summary},
@@ -61,6 +61,8 @@ pub(crate) struct PartitionLedger {
     pending_tombstones: PendingChanges,
     /// The time of the oldest delete with a tombstone, in seconds since the Unix epoch. 0 if it is unknown.
     pub(crate) oldest_delete: i64,
+    /// The stamps with which the directories last agreed with the counts.
+    pub(super) checked_stamps: Option<Stamps>,
 }
 
 impl PartitionLedger {
@@ -85,6 +87,13 @@ impl PartitionLedger {
         if listing.keyless.is_empty() {
             self.tally = self.tally.map(|tally| Tally { blobs: listing.entries.len() as u64, bytes, ..tally });
         }
+    }
+
+    pub(super) fn forget_counts(&mut self) {
+        self.forget_blob_sum();
+        self.tally = None;
+        self.tombstone_sum = None;
+        self.invalidate_caches();
     }
 
     pub(crate) fn forget_blob_sum(&mut self) {

@@ -205,3 +205,43 @@ fn unreadable_partition_is_retried_after_a_change_or_a_delay() {
     assert!(store.retry_read(&key("before")).unwrap().is_none());
     assert!(store.digests_at(now).iter().all(|digest| !digest.unreadable), "the blob was read meanwhile");
 }
+
+/// A store with one blob, from which another program has removed two more. Also returns the digests of that blob.
+fn with_removed_files() -> (TempDir, Store, Vec<triton_api::rest::storage::PartitionDigest>) {
+    let (dir, store) = temporary();
+    put(&store, "stays", b"x").unwrap();
+    let expected = digests(&store);
+    for text in ["read", "unread"] {
+        put(&store, text, b"x").unwrap();
+    }
+    assert_eq!(digests(&store).len(), 3);
+    for text in ["read", "unread"] {
+        fs::remove_file(blob_file(dir.path(), text)).unwrap();
+    }
+    (dir, store, expected)
+}
+
+#[test]
+fn one_missed_read_corrects_the_digests_of_all_partitions() {
+    let (_dir, store, expected) = with_removed_files();
+    assert!(get(&store, "read").is_err());
+    assert_eq!(digests(&store), expected);
+}
+
+#[test]
+fn counts_of_removed_files_do_not_survive_a_clean_stop() {
+    let (dir, store, expected) = with_removed_files();
+    save_ledger(&store);
+    drop(store);
+    assert_eq!(digests(&reopen(dir.path())), expected);
+}
+
+#[test]
+fn missed_read_lists_no_unchanged_directory() {
+    let (_dir, files, store) = scripted();
+    put(&store, "a", b"x").unwrap();
+    digests(&store);
+    save_ledger(&store);
+    assert!(get(&store, "never-written").is_err());
+    assert_eq!(files.count(Call::List, "", || digests(&store)), 0);
+}
