@@ -93,8 +93,9 @@ pub enum ClusterError {
     },
     /// The change would mark down nodes that have the only copies of some content.
     #[error(
-        "{partitions} of 1024 partitions exist only on {}, and would be lost. Start them again if you can. Otherwise \
-         see what is lost (`tritonctl rebalance losses`), then apply with `accept_loss` (`--accept-loss`).",
+        "{partitions} of 1024 partitions have content that exists only on {}, and would be lost. Start them again if \
+         you can, and remove them without force. Otherwise see what is lost (`tritonctl rebalance losses`), then apply \
+         with `accept_loss` (`--accept-loss`).",
         names(nodes)
     )]
     Loss {

@@ -1,5 +1,7 @@
 //! The calls of the web service's client for storage nodes, rebalancing and jobs.
 
+use std::time::Duration;
+
 use http::Method;
 use triton_api::{
     NodeId, Page, VideoId,
@@ -15,6 +17,9 @@ use triton_api::{
 };
 
 use crate::{ClientError, WebClient, web::web_client::query_string};
+
+/// Time limit for a call that may let a node list all of its blobs, to find those that a forced removal would lose.
+const LISTING_TIMEOUT: Duration = Duration::from_mins(30);
 
 impl WebClient {
     /// An overview of the cluster.
@@ -103,18 +108,19 @@ impl WebClient {
     /// The effect of removing a node, without removing it.
     pub async fn plan_remove_node(&self, id: NodeId, force: bool) -> Result<RebalancePlan, ClientError> {
         let path = format!("{}&force={force}", dry_run(&node_path(route::NODE, id)));
-        self.call(Method::DELETE, &path, None::<&()>).await
+        self.call_within(LISTING_TIMEOUT, Method::DELETE, &path, None::<&()>).await
     }
 
     /// The effect of applying the staged changes, without applying them. Fails in the same cases as
     /// [`Self::rebalance_apply`].
     pub async fn plan_apply(&self, apply: ApplyRequest) -> Result<RebalancePlan, ClientError> {
-        self.call(Method::POST, &dry_run(route::REBALANCE_APPLY), Some(&apply)).await
+        self.call_within(LISTING_TIMEOUT, Method::POST, &dry_run(route::REBALANCE_APPLY), Some(&apply)).await
     }
 
     /// One page of the blobs that would be lost.
     pub async fn rebalance_losses(&self, query: &LossQuery) -> Result<Page<LostBlob>, ClientError> {
-        self.get(&format!("{}?{}", route::REBALANCE_LOSSES, query_string(query))).await
+        let path = format!("{}?{}", route::REBALANCE_LOSSES, query_string(query));
+        self.call_within(LISTING_TIMEOUT, Method::GET, &path, None::<&()>).await
     }
 
     /// The state of the rebalance.
@@ -124,12 +130,12 @@ impl WebClient {
 
     /// The effect of applying the staged changes.
     pub async fn rebalance_plan(&self) -> Result<RebalancePlan, ClientError> {
-        self.post(route::REBALANCE_PLAN).await
+        self.call_within(LISTING_TIMEOUT, Method::POST, route::REBALANCE_PLAN, None::<&()>).await
     }
 
     /// Starts the rebalance.
     pub async fn rebalance_apply(&self, apply: ApplyRequest) -> Result<Rebalance, ClientError> {
-        self.call(Method::POST, route::REBALANCE_APPLY, Some(&apply)).await
+        self.call_within(LISTING_TIMEOUT, Method::POST, route::REBALANCE_APPLY, Some(&apply)).await
     }
 
     /// Pauses the rebalance.

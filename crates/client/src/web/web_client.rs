@@ -62,8 +62,18 @@ impl WebClient {
         path: &str,
         body: Option<&(impl Serialize + Sync)>,
     ) -> Result<T, ClientError> {
+        self.call_within(ANSWER_TIMEOUT, method, path, body).await
+    }
+
+    pub(crate) async fn call_within<T: DeserializeOwned>(
+        &self,
+        timeout: Duration,
+        method: Method,
+        path: &str,
+        body: Option<&(impl Serialize + Sync)>,
+    ) -> Result<T, ClientError> {
         let url = format!("{}{path}", self.origin);
-        let mut request = self.caller.request(method, &url).timeout(ANSWER_TIMEOUT);
+        let mut request = self.caller.request(method, &url).timeout(timeout);
         if let Some(body) = body {
             request = request.json(body);
         }

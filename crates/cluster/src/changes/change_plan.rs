@@ -11,7 +11,7 @@ use triton_api::{
 };
 use triton_placement::{balance, movement, movement_lower_bound};
 
-use super::{loss, staged::StagedLayout};
+use super::staged::StagedLayout;
 use crate::{
     planning::{
         disks::{self, Margin},
@@ -79,7 +79,7 @@ fn partition_bytes(comparison: &DigestComparison, partition: PartitionId) -> u64
 }
 
 /// The plan that an operator sees before applying the changes.
-pub(crate) fn plan(situation: &Situation, proposal: &Proposal) -> RebalancePlan {
+pub(crate) fn plan(situation: &Situation, proposal: &Proposal, partitions_lost: usize) -> RebalancePlan {
     let Situation { record, comparison, .. } = situation;
     let Proposal { current, next, changes, .. } = proposal;
     let moves = movement(current, next);
@@ -111,7 +111,7 @@ pub(crate) fn plan(situation: &Situation, proposal: &Proposal) -> RebalancePlan 
         replicas_wanted: next.replicas,
         replicas_before: effective_replicas(current),
         replicas_after: effective_replicas(next),
-        partitions_lost: count(loss::lost_partitions(record, next, comparison).len()),
+        partitions_lost: count(partitions_lost),
         usable_bytes_after: disks::usable_bytes(situation, &disks::partition_counts(next)),
         warnings,
         nodes,
@@ -132,7 +132,7 @@ fn warning(node: &PlannedNode, silent: &[NodeId]) -> Option<String> {
 /// The plan if there is nothing to do.
 pub(crate) fn empty_plan(situation: &Situation) -> RebalancePlan {
     let layout = situation.record.write_layout();
-    plan(situation, &Proposal::new(layout, layout.clone(), &StagedLayout::default()))
+    plan(situation, &Proposal::new(layout, layout.clone(), &StagedLayout::default()), 0)
 }
 
 /// The number of replicas that the layout can have: at most the number of active nodes.

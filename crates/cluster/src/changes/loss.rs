@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use futures_util::{StreamExt, stream};
+use futures_util::{FutureExt as _, StreamExt, stream};
 use triton_api::{
     BlobKey, NodeId, Page, PartitionId, VideoId,
     rest::{
@@ -85,6 +85,18 @@ impl PageStart {
 }
 
 impl Cluster {
+    /// The partitions of which a change would lose content: all of it, or the blobs that the remaining nodes lack.
+    pub(crate) async fn find_lost_partitions(
+        &self,
+        record: &LayoutRecord,
+        next: &Layout,
+        comparison: &DigestComparison,
+    ) -> BTreeSet<PartitionId> {
+        let leaving = nodes_marked_down(record, next);
+        let with_sole_copies = self.partitions_with_sole_copies(record, &leaving, comparison).boxed().await;
+        &lost_partitions(record, next, comparison) | &with_sole_copies
+    }
+
     /// The blobs that metadata refers to and that no node has after the staged changes are applied, in the order of
     /// their videos.
     pub async fn losses(&self, query: &LossQuery) -> Result<Page<LostBlob>, ClusterError> {
@@ -127,7 +139,7 @@ impl Cluster {
         // Only the states of the nodes matter here, so the table of the next layout is not computed.
         let next = Layout { nodes: staged.node_list(record.write_layout()), ..record.write_layout().clone() };
         let comparison = self.compare_digests(&record).await;
-        let lost = lost_partitions(&record, &next, &comparison);
+        let lost = self.find_lost_partitions(&record, &next, &comparison).await;
         let marked_down = nodes_marked_down(&record, &next);
         let others =
             |partition| comparison.nodes_with_blobs(partition).filter(|id| !marked_down.contains(id)).collect();

@@ -8,5 +8,6 @@ pub(crate) mod loss;
 mod machine_request;
 pub mod node_request;
 pub(crate) mod rejoin;
+pub(crate) mod sole_copies;
 pub mod staged;
 mod tls_check;

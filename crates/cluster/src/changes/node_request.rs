@@ -1,10 +1,11 @@
 //! Requests of an admin to add, drain, change or remove a node. Each is staged as a pending change, or only planned.
 
+use futures_util::FutureExt as _;
 use triton_api::{
     Epoch, NodeId,
     rest::{
         cluster::{NewNode, NodeChange},
-        layout::{LayoutNode, NodeState},
+        layout::{LayoutNode, LayoutRecord, NodeState},
         rebalance::RebalancePlan,
     },
 };
@@ -185,7 +186,7 @@ impl Cluster {
             return Ok(Outcome::Unstaged(id, staged.without_addition(&added)));
         };
         let is_unused = record.next.is_none() && state.migration.is_none() && layout.partitions_of(id) == 0;
-        if is_unused && (force || node.state == NodeState::Down || self.is_empty(node).await?) {
+        if is_unused && self.may_leave_at_once(record, node, force).await? {
             return Ok(Outcome::Leaves(node.clone()));
         }
         let staged = |wanted| {
@@ -203,6 +204,23 @@ impl Cluster {
             return Err(refusal);
         }
         Ok(Outcome::Staged(id, staged(NodeState::Down)))
+    }
+
+    /// A node without partitions may still have the only copies of some blobs, for example after an import.
+    async fn may_leave_at_once(
+        &self,
+        record: &LayoutRecord,
+        node: &LayoutNode,
+        force: bool,
+    ) -> Result<bool, ClusterError> {
+        if node.state == NodeState::Down {
+            return Ok(true);
+        }
+        if !force {
+            return self.is_empty(node).await;
+        }
+        let comparison = self.compare_digests(record).await;
+        Ok(self.partitions_with_sole_copies(record, &[node.id].into(), &comparison).boxed().await.is_empty())
     }
 
     async fn is_empty(&self, node: &LayoutNode) -> Result<bool, ClusterError> {

@@ -41,12 +41,13 @@ pub enum ApplyOutcome {
 struct Planned {
     proposal: Option<Proposal>,
     situation: Situation,
+    partitions_lost: usize,
 }
 
 impl Planned {
     async fn into_plan(self) -> Result<RebalancePlan, ClusterError> {
         let plan = move || match &self.proposal {
-            Some(proposal) => change_plan::plan(&self.situation, proposal),
+            Some(proposal) => change_plan::plan(&self.situation, proposal, self.partitions_lost),
             None => change_plan::empty_plan(&self.situation),
         };
         Ok(tokio::task::spawn_blocking(plan).await?)
@@ -74,8 +75,16 @@ impl Cluster {
         let staged = staged.clone();
         let replicas = self.inner.settings.replicas;
         let purpose = if spread { Purpose::Spread(replicas) } else { Purpose::Change(replicas) };
-        let propose = move || Ok(Planned { proposal: planner::propose(&situation, &staged, purpose)?, situation });
-        tokio::task::spawn_blocking(propose).await?
+        let propose = move || (planner::propose(&situation, &staged, purpose), situation);
+        let (proposal, situation) = tokio::task::spawn_blocking(propose).await?;
+        let proposal = proposal?;
+        let partitions_lost = match &proposal {
+            Some(proposal) => {
+                self.find_lost_partitions(&situation.record, &proposal.next, &situation.comparison).await.len()
+            }
+            None => 0,
+        };
+        Ok(Planned { proposal, situation, partitions_lost })
     }
 
     /// Plans the staged changes.
@@ -116,7 +125,7 @@ impl Cluster {
         if proposal.start == Start::Blocked {
             return Err(ClusterError::Refused(refusal(&planned.situation).to_owned()));
         }
-        let partitions = loss::lost_partitions(record, &proposal.next, &planned.situation.comparison).len();
+        let partitions = planned.partitions_lost;
         if partitions > 0 && !request.accept_loss {
             let nodes = loss::nodes_marked_down(record, &proposal.next);
             return Err(ClusterError::Loss { partitions, nodes: nodes.into_iter().collect() });

@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// The time after which a write in progress has usually reached all of its replicas.
-const WRITE_TIME: Duration = Duration::from_millis(300);
+pub(crate) const WRITE_TIME: Duration = Duration::from_millis(300);
 /// The longest wait for a node. People wait for a survey, especially when a disk hangs.
 const DIGESTS_TIMEOUT: Duration = Duration::from_secs(4);
 

@@ -3,6 +3,7 @@
 
 mod degraded_followers;
 mod failures;
+mod forced_removals;
 mod full_disks;
 mod http;
 mod moving_content;

@@ -1,0 +1,118 @@
+//! Looks for blobs that only the leaving nodes have. Digests cannot prove that there are none, so the nodes list them.
+
+use std::{collections::BTreeSet, future::ready};
+
+use futures_util::{StreamExt as _, stream};
+use tokio::time::sleep;
+use triton_api::{BlobKey, NodeId, PartitionId, rest::layout::LayoutRecord};
+use triton_client::NodeClient;
+
+use crate::{Cluster, nodes::survey::WRITE_TIME, repair::digest_comparison::DigestComparison};
+
+const PARTITIONS_IN_FLIGHT: usize = 8;
+/// So many sole copies in one partition are not writes in progress.
+const REMEMBERED_KEYS_MAX: usize = 32;
+
+/// The content of a partition on a node's disk.
+#[derive(Debug)]
+pub(crate) struct Listing<K> {
+    pub(crate) blobs: BTreeSet<K>,
+    pub(crate) deleted: BTreeSet<K>,
+}
+
+/// The nodes to ask about one partition.
+#[derive(Debug)]
+pub(crate) struct Search {
+    pub(crate) partition: PartitionId,
+    leaving: Vec<NodeId>,
+    /// The fullest comes first, and usually has everything.
+    remaining: Vec<NodeId>,
+}
+
+/// One search for each partition of which a leaving node may have blobs. Silent nodes cannot be asked.
+pub(crate) fn searches(leaving: &BTreeSet<NodeId>, comparison: &DigestComparison) -> Vec<Search> {
+    let search = |partition| {
+        let may_have_blobs = |id: &NodeId| {
+            !comparison.can_list(*id, partition) || comparison.digest(*id, partition).is_some_and(|own| own.blobs > 0)
+        };
+        let asked: Vec<NodeId> = comparison.nodes().filter(|id| leaving.contains(id)).filter(may_have_blobs).collect();
+        let mut remaining: Vec<NodeId> = comparison.nodes().filter(|id| !leaving.contains(id)).collect();
+        remaining.sort_by_key(|id| std::cmp::Reverse(comparison.bytes(*id, partition)));
+        (!asked.is_empty()).then_some(Search { partition, leaving: asked, remaining })
+    };
+    comparison.partitions().into_iter().filter_map(search).collect()
+}
+
+impl Search {
+    /// The blobs that no remaining node lists. `list` returns `None` if the node or its disk fails.
+    pub(crate) async fn run<K: Ord, F>(&self, list: impl Fn(NodeId) -> F) -> BTreeSet<K>
+    where
+        F: Future<Output = Option<Listing<K>>>,
+    {
+        let mut sole = BTreeSet::new();
+        for id in &self.leaving {
+            sole.extend(list(*id).await.into_iter().flat_map(|listing| listing.blobs));
+        }
+        for id in &self.remaining {
+            if sole.is_empty() {
+                break;
+            }
+            if let Some(listing) = list(*id).await {
+                sole.retain(|key| !listing.blobs.contains(key) && !listing.deleted.contains(key));
+            }
+        }
+        sole
+    }
+}
+
+impl Cluster {
+    /// The partitions with blobs that only the `leaving` nodes have, as far as these answer.
+    pub(super) async fn partitions_with_sole_copies(
+        &self,
+        record: &LayoutRecord,
+        leaving: &BTreeSet<NodeId>,
+        comparison: &DigestComparison,
+    ) -> BTreeSet<PartitionId> {
+        let look = |search: Search| async move {
+            let sole = search.run(|id| self.list(record, id, search.partition)).await;
+            (search, sole)
+        };
+        let looks = stream::iter(searches(leaving, comparison)).map(look).buffer_unordered(PARTITIONS_IN_FLIGHT);
+        let samples = looks.filter_map(|(search, sole)| {
+            let sample: BTreeSet<BlobKey> = sole.into_iter().take(REMEMBERED_KEYS_MAX).collect();
+            ready((!sample.is_empty()).then_some((search, sample)))
+        });
+        let doubtful: Vec<_> = samples.collect().await;
+        if !doubtful.is_empty() {
+            // The other copies of a write may have been on their way.
+            sleep(WRITE_TIME).await;
+        }
+        let look_again = |(search, earlier): (Search, BTreeSet<BlobKey>)| async move {
+            let is_lost = earlier.len() == REMEMBERED_KEYS_MAX
+                || !search.run(|id| self.list(record, id, search.partition)).await.is_disjoint(&earlier);
+            is_lost.then_some(search.partition)
+        };
+        stream::iter(doubtful).map(look_again).buffer_unordered(PARTITIONS_IN_FLIGHT).filter_map(ready).collect().await
+    }
+
+    /// For its first page, a node reads the directory again.
+    async fn list(&self, record: &LayoutRecord, id: NodeId, partition: PartitionId) -> Option<Listing<BlobKey>> {
+        let client = NodeClient::of(&self.inner.caller, record.node(id)?);
+        let mut listing = Listing { blobs: BTreeSet::new(), deleted: BTreeSet::new() };
+        let mut cursor = None::<String>;
+        loop {
+            let page = client.inventory(partition, cursor.as_deref()).await;
+            let failed = |error: &_| tracing::warn!(node.id = %id, %partition, %error, "cannot list a partition");
+            let page = page.inspect_err(failed).ok()?;
+            for entry in page.items {
+                let keys = if entry.deleted { &mut listing.deleted } else { &mut listing.blobs };
+                keys.insert(entry.key);
+            }
+            // A cursor that does not grow would cause an endless loop.
+            if page.next_cursor <= cursor {
+                return Some(listing);
+            }
+            cursor = page.next_cursor;
+        }
+    }
+}
