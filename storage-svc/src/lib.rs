@@ -8,7 +8,7 @@
 //!   connection. After that, the blob is missing until the repair copies it again.
 //! - A failing disk causes 503, never 404.
 //! - A tombstone is durable before its blob is removed. Writes to a deleted key get 410.
-//! - A request for another node gets 503.
+//! - A request for another node gets 503. So does every request to a node that was away for more than six days.
 //! - A write with an older `triton-epoch` than the node's gets 409 `stale-epoch`.
 //! - Writes that need the space of `--reserve-bytes` get 507, while deletes still work. Parts of uploads leave another
 //!   5% free, at most 50 GiB, so that accepted videos can be processed.

@@ -2,7 +2,7 @@
 
 use std::{ops::Deref, sync::Arc, time::Duration};
 
-use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore};
+use tokio::sync::{Mutex, Notify, OwnedSemaphorePermit, Semaphore};
 use triton_api::{ProblemType, rest::layout::LayoutNode};
 use triton_client::{Caller, NodeClient};
 use triton_http::{ApiError, rate_limit::RateLimit};
@@ -40,6 +40,8 @@ pub(crate) struct Inner {
     pub(crate) background: BackgroundRuntime,
     /// Tracks if this node may serve its copies.
     pub(crate) presence: Presence,
+    /// Tells that the node has accepted a layout.
+    pub(crate) has_new_layout: Notify,
     /// Tracks requests that use the disk.
     pub(crate) foreground: Arc<Foreground>,
     /// The commit from which the program was built.
@@ -75,6 +77,7 @@ impl Node {
             digest_lock: Arc::default(),
             pull_rate_limit,
             background,
+            has_new_layout: Notify::new(),
             foreground: Arc::new(Foreground::new()),
             commit,
             machine: machine.filter(|name| !name.is_empty()),
@@ -94,6 +97,6 @@ impl Node {
 
     /// A client of another node for background work.
     pub(crate) fn client(&self, peer: &LayoutNode) -> NodeClient {
-        NodeClient::of(&self.caller, peer).in_background()
+        NodeClient::of(&self.caller, peer).in_background().sent_by(self.store.id(), self.store.uptime_seconds())
     }
 }

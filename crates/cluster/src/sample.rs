@@ -42,6 +42,8 @@ pub(super) fn info(id: NodeId) -> NodeInfo {
         disk: DiskState::Ok,
         counting: false,
         reconciling: false,
+        outdated: false,
+        uptime_seconds: None,
         scrub: Scrub::default(),
     }
 }

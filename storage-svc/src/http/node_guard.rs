@@ -5,17 +5,21 @@ use axum::{
     middleware::Next,
     response::{IntoResponse as _, Response},
 };
-use http::HeaderMap;
+use http::{HeaderMap, HeaderValue};
 use triton_api::{
     NodeId, ProblemType,
-    rest::storage::{NODE_HEADER, route},
+    rest::storage::{NODE_HEADER, PEER_HEADER, route},
 };
 use triton_http::{ApiError, request::unread_body};
 
-use crate::node::Node;
+use crate::{node::Node, replication::contacts};
 
 /// The description of the node is always available, so that the caller can learn the reason.
 pub(super) async fn guard(State(node): State<Node>, request: Request, next: Next) -> Response {
+    // This node may have started while no other one answered. None of them may copy from it before this check.
+    if let Some((peer, uptime_seconds)) = calling_peer(request.headers()) {
+        contacts::check_age(&node, peer, uptime_seconds).await;
+    }
     if request.uri().path() == route::NODE {
         return next.run(request).await;
     }
@@ -24,14 +28,16 @@ pub(super) async fn guard(State(node): State<Node>, request: Request, next: Next
     ApiError::new(ProblemType::Unavailable, detail).into_response()
 }
 
-/// Returns true if the request names no node, or this one.
-pub(super) fn is_intended(node: &Node, headers: &HeaderMap) -> bool {
-    let Some(intended) = headers.get(NODE_HEADER) else { return true };
-    intended.to_str().ok().and_then(|id| id.parse::<NodeId>().ok()) == Some(node.store.id())
+/// The reason why this node must not answer.
+pub(super) fn refusal(node: &Node, headers: &HeaderMap) -> Option<&'static str> {
+    let is_own = |id: &HeaderValue| id.to_str().ok().and_then(|id| id.parse().ok()) == Some(node.store.id());
+    if !headers.get(NODE_HEADER).is_none_or(is_own) {
+        return Some("The request is for another node. Check that the right disk is mounted.");
+    }
+    node.store.is_outdated().then_some("This node was away for too long, and may have deleted content.")
 }
 
-fn refusal(node: &Node, headers: &HeaderMap) -> Option<String> {
-    let id = node.store.id();
-    (!is_intended(node, headers))
-        .then(|| format!("The request is for another node than {id}. Check that the right disk is mounted."))
+fn calling_peer(headers: &HeaderMap) -> Option<(NodeId, i64)> {
+    let (id, uptime_seconds) = headers.get(PEER_HEADER)?.to_str().ok()?.split_once(' ')?;
+    Some((id.parse().ok()?, uptime_seconds.parse().ok()?))
 }

@@ -51,16 +51,20 @@ pub(super) async fn put_layout(
     let store = node.store.clone();
     blocking::run(move || store.learn_layout(record)).await?;
     node.presence.layout_changed();
+    node.has_new_layout.notify_one();
     MigrationStep::LayoutLearned.reached();
     tracing::info!(%epoch, "saved a layout");
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// A node is ready while its disk accepts writes.
+/// A node is ready while it is not outdated, and its disk accepts writes.
 pub(super) fn readiness(node: Node) -> Readiness {
     Readiness::new(move || {
         let store = node.store.clone();
         async move {
+            if store.is_outdated() {
+                return Err("This node was away for too long. Start it with an empty directory.".to_owned());
+            }
             match blocking::run(move || store.disk_state()).await {
                 Ok(DiskState::Ok) => Ok(()),
                 Ok(DiskState::Full) => {

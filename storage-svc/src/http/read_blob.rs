@@ -118,7 +118,7 @@ impl<'a> FastPath<'a> {
         let request = ReadRequest::from_headers(headers);
         let id = PieceId::at(&key, request.start());
         let is_background = headers.contains_key(BACKGROUND_HEADER);
-        (!is_background && cache.contains(id) && super::node_guard::is_intended(node, headers)).then_some(Self {
+        (!is_background && cache.contains(id) && super::node_guard::refusal(node, headers).is_none()).then_some(Self {
             node,
             cache,
             id,

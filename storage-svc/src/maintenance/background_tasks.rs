@@ -12,7 +12,10 @@ use crate::{
     maintenance::{reread::Rereader, scrub::Scrubber},
     memory_cache::Cache,
     node::Node,
-    replication::reconcile::{Heartbeat, Reconciler},
+    replication::{
+        contacts::ContactKeeper,
+        reconcile::{Heartbeat, Reconciler},
+    },
     store::{Store, StoreError},
 };
 
@@ -50,6 +53,7 @@ impl BackgroundTasks {
             run(scrubber, stop.clone()),
             run(Rereader(node.clone()), stop.clone()),
             run(Heartbeat(node.clone()), stop.clone()),
+            run(ContactKeeper::new(node.clone()), stop.clone()),
             run(Reconciler::new(node), stop.clone()),
         );
     }

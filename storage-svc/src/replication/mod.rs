@@ -3,6 +3,7 @@
 mod batch_format;
 mod batch_receiver;
 pub(crate) mod batch_sender;
+pub(crate) mod contacts;
 pub(crate) mod presence;
 pub(crate) mod pull;
 pub(crate) mod reconcile;

@@ -30,7 +30,7 @@ use triton_http::background::BackgroundWork;
 use crate::{
     blocking,
     node::Node,
-    replication::presence::HEARTBEAT_INTERVAL,
+    replication::{contacts, presence::HEARTBEAT_INTERVAL},
     store::{Store, StoreError, exceeds_ttl},
 };
 
@@ -104,7 +104,8 @@ async fn reconcile(node: &Node, absence: u64) {
     let (mut adopted, mut has_store_error);
     adopted = 0;
     loop {
-        let ask = |peer| async move { (adopt_deletes(node, &newest_client(node, &peer)).await, peer) };
+        let ask = |peer| async move { (compare_with(node, &peer).await, peer) };
+        let asked = pending.len();
         let answers = stream::iter(pending).map(ask);
         let answers: Vec<_> = answers.buffer_unordered(IN_FLIGHT).collect().await;
         (pending, has_store_error) = (Vec::new(), false);
@@ -117,6 +118,13 @@ async fn reconcile(node: &Node, absence: u64) {
                     pending.push(peer);
                 }
             }
+        }
+        if node.store.is_outdated() {
+            // The absence stays open for good.
+            return std::future::pending().await;
+        }
+        if pending.len() < asked {
+            contacts::save(node).await;
         }
         let is_late = began.elapsed() >= UNREACHABLE_TIMEOUT;
         // A store error ends the list of a node early, so later deletes are still unknown.
@@ -135,7 +143,7 @@ async fn reconcile(node: &Node, absence: u64) {
     tracing::info!(adopted, incomplete_nodes, took_ms, "reconciliation ended");
 }
 
-fn other_nodes(node: &Node) -> Vec<LayoutNode> {
+pub(super) fn other_nodes(node: &Node) -> Vec<LayoutNode> {
     let Some(record) = node.store.layout() else { return Vec::new() };
     // Nodes that are marked down in the layout get no requests.
     let is_asked = |other: &&LayoutNode| other.id != node.store.id() && other.state != NodeState::Down;
@@ -145,6 +153,18 @@ fn other_nodes(node: &Node) -> Vec<LayoutNode> {
 /// A returning node may learn only between two attempts that its peer now has TLS.
 fn newest_client(node: &Node, peer: &LayoutNode) -> NodeClient {
     node.client(node.store.layout().as_ref().and_then(|record| record.node(peer.id)).unwrap_or(peer))
+}
+
+/// Checks the age of this node first, because the other one may have forgotten deletes. Returns the number of adopted ones.
+async fn compare_with(node: &Node, peer: &LayoutNode) -> Result<u64, ReconcileError> {
+    let client = newest_client(node, peer);
+    let uptime_seconds = timeout(ANSWER_TIMEOUT, contacts::ask_uptime(node, peer.id, &client)).await;
+    let uptime_seconds = uptime_seconds.map_err(|_| ReconcileError::Timeout)??;
+    let adopted = adopt_deletes(node, &client).await?;
+    if let Some(uptime_seconds) = uptime_seconds {
+        node.store.record_contact(peer.id, uptime_seconds);
+    }
+    Ok(adopted)
 }
 
 /// Adopts the deletes that another node knows. Returns the number of new ones.

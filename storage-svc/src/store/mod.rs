@@ -8,6 +8,7 @@ mod index;
 mod inventory;
 mod known_layout;
 mod orphan_files;
+mod peer_uptimes;
 mod put;
 mod quarantine;
 mod remove;
@@ -75,6 +76,7 @@ pub(crate) struct Inner {
     pub(crate) throttle: Throttle,
     withheld: withheld_keys::Withheld,
     uptime: uptime::Uptime,
+    peers: peer_uptimes::PeerUptimes,
 }
 
 impl std::ops::Deref for Store {
@@ -100,6 +102,7 @@ impl Store {
     ) -> Result<Self, OpenError> {
         let dir = DataDir::open(root, files, reserve_bytes)?;
         let (layout, uptime) = (KnownLayout::open(&dir.disk)?, uptime::Uptime::open(&dir.disk)?);
+        let peers = peer_uptimes::PeerUptimes::open(&dir.disk)?;
         let orphans = dir.disk.list(Path::new(disk::data_dir::ORPHANS))?.len() as u64;
         let quarantined = dir.disk.list(Path::new(disk::data_dir::QUARANTINE))?.len() as u64;
         let store = Self(Arc::new(Inner {
@@ -117,6 +120,7 @@ impl Store {
             throttle: Throttle::default(),
             withheld: withheld_keys::Withheld::default(),
             uptime,
+            peers,
         }));
         let recovered = store.finish_deletes().and_then(|()| store.load_ledger()).and_then(|()| store.load_scrub());
         recovered.map_err(OpenError::Recover)?;
@@ -176,6 +180,8 @@ impl Store {
             disk: self.disk.state()?,
             counting: uncounted > 0,
             reconciling: false,
+            outdated: self.is_outdated(),
+            uptime_seconds: Some(self.uptime_seconds()),
             scrub: self.with_scrub(|state| state.progress),
         })
     }

@@ -1,7 +1,7 @@
 //! The total time that this node has been running, over all its starts. Changing the wall clock does not affect it.
 //!
 //! Tombstones and orphans are kept for a week, and for at least half a week of uptime. So a wrong clock cannot remove
-//! them at once. A deleted blob can reappear on a node that was off for more than a week, but no record refers to it.
+//! them at once.
 
 use std::{
     path::Path,
@@ -10,6 +10,7 @@ use std::{
 
 use rustix::time::{ClockId, clock_gettime};
 use serde::{Deserialize, Serialize};
+use triton_api::rest::storage::TOMBSTONE_UPTIME_MIN;
 
 use super::{
     Store, StoreError,
@@ -20,9 +21,8 @@ use super::{
 };
 
 const VERSION: u32 = 1;
-/// Half a week of uptime. Data that is kept for a week is never removed earlier, whatever the wall clock says. It is
-/// not the full week, so that nodes that are sometimes off still drop tombstones together with the others.
-const WEEK_UPTIME_SECONDS_MIN: i64 = 84 * 3600;
+/// Data that is kept for a week is never removed earlier, whatever the wall clock says.
+const WEEK_UPTIME_SECONDS_MIN: i64 = TOMBSTONE_UPTIME_MIN.as_secs();
 /// A time further in the future comes from an uptime that was lost. A crash loses at most an hour.
 const LOST_UPTIME_SECONDS_MAX: i64 = 2 * 3600;
 
@@ -93,6 +93,10 @@ impl Uptime {
 }
 
 impl Store {
+    pub(crate) fn uptime_seconds(&self) -> i64 {
+        self.uptime.seconds()
+    }
+
     /// Saves the uptime.
     pub(crate) fn save_uptime(&self) -> Result<(), StoreError> {
         if self.disk.is_read_only() {

@@ -94,6 +94,9 @@ pub struct Node {
     /// True if the node counts as silent because it has another cluster secret than the answering process.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub wrong_secret: bool,
+    /// True if the node was away for too long, or comes from an old snapshot. It serves nothing until it is emptied.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub outdated: bool,
     /// The node that answers at this node's address instead of it, as after the change of a disk.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub found_instead: Option<NodeId>,

@@ -53,6 +53,9 @@ pub const BACKGROUND_HEADER: &str = "triton-background";
 /// inventory, it names the answering node. Nodes that send it have [`route::READ`].
 pub const NODE_HEADER: &str = "triton-node";
 
+/// The request header of a node that calls another one: its id, a space, and its uptime in seconds.
+pub const PEER_HEADER: &str = "triton-peer";
+
 /// The response header of a 404 for a deleted blob. No other node may serve the blob either.
 pub const TOMBSTONE_HEADER: &str = "triton-tombstone";
 
@@ -65,6 +68,18 @@ pub const BLOB_BYTES_MAX: u64 = 256 * 1024 * 1024;
 
 /// Nodes remember deletes for this time. A node that was away for longer may bring back deleted content.
 pub const TOMBSTONE_TTL: SignedDuration = SignedDuration::from_hours(7 * 24);
+
+/// A node keeps a tombstone for at least this uptime, whatever its clock says. It is not the full week, so that nodes that
+/// are sometimes off still drop tombstones together with the others.
+pub const TOMBSTONE_UPTIME_MIN: SignedDuration = SignedDuration::from_hours(84);
+
+/// Returns true if another node may have forgotten deletes that this one has missed. It has run for `lead` longer than
+/// this one since they last met, and the date has advanced by `by_date`. Both limits leave half a day or more to spare.
+pub fn may_have_forgotten_deletes(lead: SignedDuration, by_date: SignedDuration) -> bool {
+    let almost_a_week = TOMBSTONE_TTL - SignedDuration::from_hours(24);
+    let may_drop_by_date = lead > TOMBSTONE_UPTIME_MIN - SignedDuration::from_hours(12);
+    lead > almost_a_week || (may_drop_by_date && by_date > almost_a_week)
+}
 
 /// Precedes the fingerprint in a machine's name. The names that operators choose never contain it.
 pub const MACHINE_FINGERPRINT_MARK: char = '+';
@@ -163,6 +178,13 @@ pub struct NodeInfo {
     /// 503.
     #[serde(default)]
     pub reconciling: bool,
+    /// True if the node was away for too long, or comes from an old snapshot. It may have deleted content, so it refuses
+    /// all other requests.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub outdated: bool,
+    /// The total time for which the node has run, in seconds. Absent for versions before 0.6.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub uptime_seconds: Option<i64>,
     /// The progress of verifying all blobs.
     #[serde(default)]
     pub scrub: Scrub,
@@ -341,6 +363,8 @@ mod tests {
             disk: DiskState::Ok,
             counting: false,
             reconciling: false,
+            outdated: false,
+            uptime_seconds: None,
             scrub: Scrub::default(),
         };
         assert!(empty.is_empty());

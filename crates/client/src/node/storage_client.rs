@@ -12,8 +12,8 @@ use triton_api::{
         layout::{LayoutNode, LayoutRecord},
         storage::{
             BACKGROUND_HEADER, BLOCK_SUMS_HEADER, BlobReceipt, EPOCH_HEADER, HASH_HEADER, InventoryEntry, NODE_HEADER,
-            NodeInfo, Orphan, OrphanReport, OrphanRequest, PartitionDigest, PullReport, PullRequest, ReleaseReport,
-            ReleaseRequest, Tombstone, TombstoneDigest,
+            NodeInfo, Orphan, OrphanReport, OrphanRequest, PEER_HEADER, PartitionDigest, PullReport, PullRequest,
+            ReleaseReport, ReleaseRequest, Tombstone, TombstoneDigest,
             batch::{BatchRead, ConfirmReport, ConfirmRequest},
             route,
         },
@@ -72,6 +72,12 @@ impl NodeClient {
     /// Creates a client that reaches the node as the layout says. Another node at its address answers only [`Self::info`].
     pub fn of(caller: &Caller, node: &LayoutNode) -> Self {
         Self::new(caller.clone(), node.url.clone()).with_tls(node.tls).with_header(NODE_HEADER, node.id.to_string())
+    }
+
+    /// The same client for calls of another node. With its uptime, the called node checks its own age.
+    #[must_use]
+    pub fn sent_by(self, peer: NodeId, uptime_seconds: i64) -> Self {
+        self.with_header(PEER_HEADER, format!("{peer} {uptime_seconds}"))
     }
 
     fn with_header(mut self, name: &'static str, value: String) -> Self {

@@ -162,6 +162,12 @@ impl Cluster {
         let is_encrypted_cluster = have_all_tls && state.layout.value.has_tls();
         let tls = new.tls.unwrap_or(at_same_address.as_ref().map_or(is_encrypted_cluster, |former| former.tls));
         let (info, is_encrypted) = self.greet(&new.url, tls).await?;
+        if info.outdated {
+            return Err(ClusterError::Refused(format!(
+                "The node at {} was away for too long, and may have deleted videos: start it with an empty directory.",
+                new.url
+            )));
+        }
         let known = state.staged().wanted(layout, info.id).or(at_same_address);
         let tls = new.tls.unwrap_or(is_encrypted || known.as_ref().is_some_and(|known| known.tls));
         let (zone, weight) =

@@ -75,6 +75,7 @@ impl Announcer {
 
     async fn ask_info(&self, node: &LayoutNode) -> Result<NodeInfo, Miss> {
         match timeout(PROBE_TIMEOUT, self.client(node).info()).await {
+            Ok(Ok(info)) if info.id == node.id && info.outdated => Err(Miss::Outdated),
             Ok(Ok(info)) if info.id == node.id => Ok(info),
             Ok(Ok(info)) => {
                 tracing::warn!(

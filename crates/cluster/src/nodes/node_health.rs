@@ -28,6 +28,8 @@ const MISSES_DOWN: u32 = 3;
 pub(crate) enum Miss {
     Silence,
     WrongSecret,
+    /// It was away for too long, and serves nothing.
+    Outdated,
     /// This node answers at the address.
     OtherNode(NodeId),
     /// The same, and that node is writable, has no content, and was never part of a cluster.

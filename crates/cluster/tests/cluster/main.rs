@@ -9,6 +9,7 @@ mod http;
 mod moving_content;
 mod node_requests;
 mod nodes;
+mod old_snapshots;
 mod repairs;
 mod replaced_nodes;
 mod resumed_migration;

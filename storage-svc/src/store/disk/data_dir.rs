@@ -13,6 +13,7 @@
 //! | `ledger.json` | Counts and digests of the partitions, so that a start does not have to count |
 //! | `scrub.json` | The progress of the scrub |
 //! | `uptime.json` | The total time that the node has been running |
+//! | `peers.json` | The uptimes of the other nodes at the last contact, which tell if this node is outdated |
 //! | `tmp/` | Blobs that are being written; emptied at startup |
 
 use std::{
@@ -40,6 +41,7 @@ pub(crate) const ORPHANS: &str = "orphans";
 pub(crate) const INDEX: &str = "index";
 pub(crate) const LAYOUT: &str = "layout.json";
 pub(crate) const LEDGER: &str = "ledger.json";
+pub(crate) const PEERS: &str = "peers.json";
 pub(crate) const SCRUB: &str = "scrub.json";
 pub(crate) const UPTIME: &str = "uptime.json";
 pub(crate) const TMP: &str = "tmp";
@@ -47,7 +49,7 @@ const LOCK: &str = "lock";
 const NODE: &str = "node.json";
 const FORMAT_VERSION: u32 = 1;
 /// The small files of a node. The identity is last, because it has to outlast the others.
-const STATE_FILES: [&str; 5] = [LAYOUT, LEDGER, SCRUB, UPTIME, NODE];
+const STATE_FILES: [&str; 6] = [LAYOUT, LEDGER, PEERS, SCRUB, UPTIME, NODE];
 /// The length of the name of a blob in `tmp/`.
 const TEMPORARY_DIGITS: usize = 16;
 /// Files that a new directory may already contain. The root of an ext4 file system, for example, is never quite empty.

@@ -273,3 +273,11 @@ fn problems_of_speech_recognition_are_advice_with_one_finding_for_each_kind() {
     assert_eq!((failed.values.count, failed.advice.as_str()), (Some(2), "Do this."));
     assert_eq!((health.summary.code.as_str(), health.speech.len()), ("safe", 5));
 }
+
+#[test]
+fn outdated_node_is_not_reported_as_silent() {
+    let mut facts = installation(&["a", "b", "c"], 3);
+    kill(&mut facts, 0);
+    facts.survey.nodes[0].outdated = true;
+    assert_eq!(codes(&facts), ["disk-outdated"]);
+}

@@ -21,7 +21,7 @@ use super::{
 pub(super) fn all(storage: &Storage<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for machine in &storage.machines {
-        let found = [wrong_secret(machine), new_disk(machine), absence(storage, machine)];
+        let found = [wrong_secret(machine), outdated(machine), new_disk(machine), absence(storage, machine)];
         findings.extend(found.into_iter().flatten().map(|found| naming(vec![machine.name.clone()], found)));
     }
     findings.extend(blocked_healing(storage));
@@ -50,6 +50,17 @@ fn wrong_secret(machine: &NodeGroup<'_>) -> Option<Finding> {
     Some(about(&nodes, finding(Warning, "wrong-secret", &text, &advice)))
 }
 
+fn outdated(machine: &NodeGroup<'_>) -> Option<Finding> {
+    let nodes = down_nodes(machine, |node| node.outdated)?;
+    let text = format!("{} was away for too long, or comes from an old snapshot", machine.name);
+    let advice = format!(
+        "It may have deleted videos, so it serves nothing. Start storage-svc at {} with an empty directory, and add it \
+         again. docs/run/failures.md has the steps.",
+        addresses(&nodes)
+    );
+    Some(about(&nodes, finding(Warning, "disk-outdated", &text, &advice)))
+}
+
 fn new_disk(machine: &NodeGroup<'_>) -> Option<Finding> {
     let mut nodes = down_nodes(machine, |node| node.found_instead.is_some())?;
     // The new disk has joined already, and the former one leaves with that rebalance.
@@ -62,7 +73,7 @@ fn new_disk(machine: &NodeGroup<'_>) -> Option<Finding> {
 }
 
 fn absence(storage: &Storage<'_>, machine: &NodeGroup<'_>) -> Option<Finding> {
-    let nodes = down_nodes(machine, |node| !node.wrong_secret && node.found_instead.is_none())?;
+    let nodes = down_nodes(machine, |node| !node.wrong_secret && !node.outdated && node.found_instead.is_none())?;
     let node = nodes.iter().max_by_key(|node| node.partitions)?;
     let is_whole = nodes.len() == machine.nodes.len();
     let name = if is_whole { machine.name.clone() } else { format!("A disk of {}", machine.name) };

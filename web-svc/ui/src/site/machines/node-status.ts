@@ -14,6 +14,7 @@ export function machineStatus({ name, nodes }: Machine, isMoving: boolean): stri
 /** `neighbours` are the nodes of the same machine. */
 export function nodeStatus(node: StorageNode, neighbours: StorageNode[], isMoving: boolean): string {
   if (node.wrong_secret) return m.machines_node_wrong_secret();
+  if (node.outdated) return m.machines_node_outdated();
   if (node.found_instead) return m.machines_node_other_disk();
   if (node.health === 'down') {
     return node.health_since ? m.machines_silent_since({ time: formatMoment(node.health_since) }) : m.machines_silent();
