@@ -164,7 +164,7 @@ impl Ring {
     }
 
     /// The length of a blob that was written recently. `None` if no write of it can have been acknowledged. Unlike
-    /// [`Self::head`], this also answers while a minority of the replicas is away.
+    /// [`Self::head`], this also answers while a minority of the replicas, or one machine, is away.
     pub async fn written_bytes(&self, key: &BlobKey) -> Result<Option<u64>, RingError> {
         let head = match &self.0 {
             Backend::Nodes(nodes) => nodes.head_of_acknowledged(key).await,

@@ -13,6 +13,8 @@ pub(crate) struct Tally {
     /// Replicas that should have the blob, but lack it or have a damaged copy. They go to repair if another node has
     /// the blob.
     pub(crate) lacking: Vec<NodeId>,
+    /// All nodes that gave no clear answer.
+    pub(crate) unknown: Vec<NodeId>,
     /// Replicas that gave no clear answer.
     replicas_unknown: usize,
     /// Other nodes that gave no clear answer.
@@ -33,6 +35,7 @@ impl Tally {
     /// The node did not say whether it has the blob.
     pub(crate) fn unknown(&mut self, node: NodeId, role: Role, reason: &str) {
         self.asked += 1;
+        self.unknown.push(node);
         match role {
             Role::Fallback => self.fallbacks_unknown += 1,
             Role::EveryEpoch | Role::NextEpoch | Role::CurrentEpoch => self.replicas_unknown += 1,
@@ -50,9 +53,9 @@ impl Tally {
         }
     }
 
-    /// The number of nodes that gave no clear answer.
-    pub(crate) fn unknown_count(&self) -> usize {
-        self.replicas_unknown + self.fallbacks_unknown
+    /// Returns true if no node has said that it does not have the blob.
+    pub(crate) fn lacks_answers(&self) -> bool {
+        self.asked == self.unknown.len()
     }
 
     /// Returns the error after all nodes were asked.

@@ -8,9 +8,12 @@ use std::{
 
 use futures_util::{StreamExt, future::BoxFuture, stream::FuturesUnordered};
 use tokio::time::{Instant, sleep_until, timeout_at};
-use triton_api::{BlobKey, NodeId, PartitionId, ProblemType};
+use triton_api::{
+    BlobKey, NodeId, PartitionId, ProblemType,
+    rest::layout::{LayoutNode, LayoutRecord},
+};
 use triton_client::{ClientError, NodeClient};
-use triton_placement::partition_of;
+use triton_placement::{domains::may_hide_writes, partition_of};
 
 use super::{
     absence::Tally,
@@ -73,11 +76,10 @@ struct Race<'a, T> {
     key: &'a BlobKey,
     partition: PartitionId,
     ask: Ask<T>,
-    marked_down_count: usize,
-    /// True if the replicas may lack an acknowledged blob.
-    needs_fallbacks: bool,
-    /// The blob is absent if fewer nodes than this may have it.
-    copies_min: usize,
+    record: Arc<LayoutRecord>,
+    marked_down: Vec<NodeId>,
+    /// Set if only an acknowledged write counts. It is absent if fewer nodes than this may have it.
+    copies_min: Option<usize>,
     queue: VecDeque<(Arc<Peer>, Role)>,
     pending: FuturesUnordered<BoxFuture<'static, Attempt<T>>>,
     waiting: Waiting,
@@ -102,7 +104,7 @@ impl NodeRing {
         self.race(key, previous, ask, false).await
     }
 
-    /// Like [`Self::ask`], but the blob counts as absent as soon as too few nodes remain for an acknowledged write.
+    /// Like [`Self::ask`], but the blob counts as absent as soon as the remaining nodes cannot have acknowledged its write.
     pub(crate) async fn ask_for_acknowledged<T: Send + 'static>(
         &self,
         key: &BlobKey,
@@ -122,7 +124,11 @@ impl NodeRing {
         let view = self.view();
         let targets = ReadTargets::of(&view.record, partition, self.shared.limits.fallbacks_max);
         let (hedge_delay, failover_delay) = self.delays();
-        let queue = self.queue(&view, &targets, previous);
+        let mut queue = self.queue(&view, &targets, previous);
+        if needs_quorum {
+            // The answers of all other nodes may be enough, so none of them waits for a dead one.
+            queue.make_contiguous().sort_by_key(|(peer, _)| peer.has_open_circuit());
+        }
         if matches!(previous, PreviousSource::Slow(_)) && (queue.is_empty() || !self.spend_hedge()) {
             let detail = "no other replica may be asked".to_owned();
             return Err(RingError::Unavailable { operation: "hedge", key: key.clone(), detail });
@@ -134,9 +140,9 @@ impl NodeRing {
             key,
             partition,
             ask,
-            marked_down_count: targets.marked_down.len(),
-            needs_fallbacks: view.record.replanned || !targets.marked_down.is_empty(),
-            copies_min: if needs_quorum { targets.quorum() } else { 0 },
+            record: Arc::clone(&view.record),
+            copies_min: needs_quorum.then(|| targets.quorum()),
+            marked_down: targets.marked_down,
             queue,
             pending: FuturesUnordered::new(),
             waiting: BTreeMap::new(),
@@ -206,8 +212,7 @@ impl<T: Send + 'static> Race<'_, T> {
                         self.finish();
                         return Ok(found);
                     }
-                    let unanswered = self.queue.len() + self.waiting.len() + self.marked_down_count;
-                    if unanswered + self.tally.unknown_count() < self.copies_min {
+                    if self.rules_out_acknowledged_write() {
                         return Err(RingError::NotFound { key: self.key.clone() });
                     }
                     if self.pending.is_empty() || self.next_is_replica() {
@@ -222,7 +227,29 @@ impl<T: Send + 'static> Race<'_, T> {
             peer.record_failure("no answer in time", self.ring.shared.limits.open_timeout);
             self.tally.unknown(node, role, "no answer in time");
         }
-        Err(self.tally.conclude(self.key, self.needs_fallbacks))
+        if self.rules_out_acknowledged_write() {
+            return Err(RingError::NotFound { key: self.key.clone() });
+        }
+        // The replicas may lack an acknowledged blob.
+        let needs_fallbacks = self.record.replanned || !self.marked_down.is_empty();
+        Err(self.tally.conclude(self.key, needs_fallbacks))
+    }
+
+    /// Returns true if the nodes without a clear answer are too few for a write, or are the silent nodes of one machine.
+    /// One machine takes a write alone only while no other one can. Such a write is left out.
+    fn rules_out_acknowledged_write(&self) -> bool {
+        let Some(copies_min) = self.copies_min else { return false };
+        let unasked = self.queue.iter().map(|(peer, _)| peer);
+        let unanswered: Vec<&Arc<Peer>> = unasked.chain(self.waiting.values().map(|(peer, ..)| peer)).collect();
+        let ids = unanswered.iter().map(|peer| &peer.node).chain(&self.marked_down).chain(&self.tally.unknown);
+        let unknown: Vec<&LayoutNode> = ids.filter_map(|id| self.record.node(*id)).collect();
+        if unknown.len() < copies_min {
+            return true;
+        }
+        let layouts = [&self.record.current, self.record.write_layout()];
+        !self.tally.lacks_answers()
+            && unanswered.iter().all(|peer| peer.has_open_circuit())
+            && layouts.iter().all(|layout| !may_hide_writes(layout, &unknown))
     }
 
     fn next_is_replica(&self) -> bool {

@@ -6,7 +6,7 @@ use triton_api::{BlobKey, NodeId};
 use triton_ring::RingLimits;
 use triton_testkit::Fault;
 
-use crate::ring_fixture::{Cluster, PATIENCE, content, key, limits};
+use crate::ring_fixture::{Cluster, PATIENCE, content, impatient_limits, key, limits};
 
 /// A cluster in which the third replica of a key and one fallback replica are on a second machine. Returns these two.
 async fn start(key: &BlobKey, spread_timeout: Duration) -> (Cluster, [NodeId; 2]) {
@@ -40,4 +40,26 @@ async fn write_succeeds_on_one_machine_if_the_other_hangs() {
     }
     tokio::time::timeout(PATIENCE, cluster.ring.put(&key, content(1, 1000))).await.unwrap().unwrap();
     assert!(cluster.copies(&key).await.len() >= 2);
+}
+
+#[tokio::test]
+async fn unwritten_blob_is_absent_while_one_machine_is_silent_but_not_while_two_are() {
+    let key = key("a/b");
+    let quick = RingLimits { open_timeout: Duration::from_millis(500), ..impatient_limits() };
+    let cluster = Cluster::start_with(6, 3, quick).await;
+    let mut record = cluster.record();
+    for (position, node) in record.current.nodes.iter_mut().enumerate() {
+        node.machine = Some(format!("machine-{}", position / 2));
+    }
+    let ids: Vec<NodeId> = record.current.nodes.iter().map(|node| node.id).collect();
+    cluster.send_layout_to_ring(record);
+    let written = crate::ring_fixture::key("a/c");
+    cluster.ring.put(&written, content(1, 1000)).await.unwrap();
+    for id in &ids[..2] {
+        cluster.node(*id).proxy.fault(Fault::Stall);
+    }
+    assert_eq!(cluster.ring.written_bytes(&key).await.unwrap(), None);
+    assert_eq!(cluster.ring.written_bytes(&written).await.unwrap(), Some(1000));
+    cluster.node(ids[2]).proxy.fault(Fault::Stall);
+    assert!(cluster.ring.written_bytes(&key).await.is_err());
 }
