@@ -13,7 +13,7 @@ use utoipa_axum::router::OpenApiRouter;
 
 use crate::{
     app::App,
-    base::http::{admission, cross_origin},
+    base::http::{admission, cross_origin, outdated_records},
     ingest::{jobs, live, uploads},
     library::{
         access::with_grants_in_paths, collections, links, playback, search, site, streams, table_import, videos,
@@ -48,12 +48,16 @@ pub(crate) fn service(
     let open = layers::compress_json(accounts.identify(open)).merge(media);
     let admin = accounts.require_admin(admin);
     let page = site::routes::page::page.with_state(player.clone());
-    let router = open.merge(admin).merge(service).merge(docs).fallback_service(page);
+    let mut router = open.merge(admin).merge(service).merge(docs).fallback_service(page);
+    if !player.membership.is_alone() {
+        router = router.layer(middleware::from_fn_with_state(Arc::clone(&player.journal), outdated_records::hold_back));
+    }
     let router = router.layer(middleware::from_fn_with_state(player.admission.clone(), admission::media_first));
     let router = guard.protect(router.layer(middleware::from_fn(cross_origin::share_media)));
     let router = with_grants_in_paths(uploads::routes::with_method_override(layers::layers(router, NAME)));
-    let service = Service::from(router)
-        .with_fast_path(guard, NAME, move |uri, headers| playback::routes::from_memory::answer(&player, uri, headers));
+    let service = Service::from(router).with_fast_path(guard, NAME, move |uri, headers| {
+        if player.journal.is_outdated() { None } else { playback::routes::from_memory::answer(&player, uri, headers) }
+    });
     match https {
         Some(https) => https.redirect_others(service, NAME),
         None => service,

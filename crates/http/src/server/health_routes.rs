@@ -89,7 +89,7 @@ async fn livez() -> Json<Health> {
     get, path = "/trafficz", tag = "service", operation_id = "trafficz",
     responses(
         (status = 200, description = "The service takes requests.", body = Health),
-        (status = 503, description = "The service is starting or stopping."),
+        (status = 503, description = "The service is starting, stopping, or loading its records again."),
     )
 )]
 async fn trafficz() -> Json<Health> {

@@ -99,4 +99,9 @@ pub trait Journal: Send + Sync + 'static {
 
     /// Describes the reason why changes cannot be committed now; `None` if they can.
     fn obstacle(&self) -> Option<String>;
+
+    /// Returns true while the local store waits for newer records to replace its own. It must not decide on access then.
+    fn is_outdated(&self) -> bool {
+        false
+    }
 }

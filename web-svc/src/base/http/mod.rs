@@ -8,5 +8,6 @@ pub mod etag;
 pub mod fair_permits;
 pub(crate) mod immutable_content;
 pub(crate) mod list_items;
+pub(crate) mod outdated_records;
 pub(crate) mod relay;
 pub mod shared_body;

@@ -8,6 +8,7 @@ mod health_verdicts;
 pub(super) mod installation;
 mod leadership;
 mod moving_upload;
+mod old_records;
 mod outage;
 mod packed_records;
 mod shared_viewing;

@@ -51,6 +51,7 @@ impl EtcdJournal {
                     tracing::debug!(cause, "the watch on etcd could not be opened and will be tried again");
                 }
                 if let EtcdError::Reload { .. } = error {
+                    self.sync_status.record_need_of_load(true);
                     self.is_loading.send_replace(true);
                     // Cancel safe: the local records are replaced completely or not at all.
                     let loaded = stop.run_until_cancelled(Box::pin(self.reload())).await;
@@ -88,6 +89,7 @@ impl EtcdJournal {
     async fn follow_member(&self, member: &Member) -> Result<(), EtcdError> {
         self.check_history(member).await?;
         let mut stream = self.open_watch(member, self.store.revision().await?).await?;
+        self.sync_status.record_need_of_load(false);
         let mut events: Vec<Event> = Vec::new();
         loop {
             // Cancel safe: a dropped wait has taken nothing from the stream.

@@ -55,7 +55,7 @@ use crate::{membership::Membership, store::Store};
 
 /// The longest wait for an etcd that does not answer, if the store has no records to work with.
 const START_TIMEOUT: Duration = Duration::from_secs(30);
-/// The longest wait for etcd and missing records, if the store has records.
+/// The same, if the store has records.
 const RESTART_TIMEOUT: Duration = Duration::from_secs(6);
 /// The pause between two requests to an etcd that does not answer yet.
 const RETRY_INTERVAL: Duration = Duration::from_millis(100);
@@ -196,8 +196,8 @@ impl Etcd {
 }
 
 impl EtcdJournal {
-    /// Waits until the store has everything that etcd had at the time of the call. A store without records waits for as
-    /// long as etcd answers, because loading all records can take minutes.
+    /// Waits until the store has everything that etcd had at the time of the call. It waits for as long as etcd
+    /// answers, because loading all records can take minutes, and older ones may allow more than the present ones.
     async fn catch_up(&self, has_records: bool) -> Result<(), EtcdError> {
         let max_wait = if has_records { RESTART_TIMEOUT } else { START_TIMEOUT };
         let mut caught_up = pin!(async {
@@ -222,7 +222,7 @@ impl EtcdJournal {
                 return outcome;
             }
             let is_silent = self.sync_status.unavailable_for().is_some_and(|since| since >= max_wait);
-            if has_records || is_silent {
+            if is_silent || self.sync_status.has_lost_records() {
                 return Err(EtcdError::Unavailable { since: max_wait });
             }
         }
@@ -249,5 +249,9 @@ impl Journal for EtcdJournal {
 
     fn obstacle(&self) -> Option<String> {
         self.sync_status.obstacle()
+    }
+
+    fn is_outdated(&self) -> bool {
+        self.sync_status.is_outdated()
     }
 }

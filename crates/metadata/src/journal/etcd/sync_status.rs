@@ -2,7 +2,10 @@
 //! here.
 
 use std::{
-    sync::{Mutex, MutexGuard, PoisonError},
+    sync::{
+        Mutex, MutexGuard, PoisonError,
+        atomic::{AtomicBool, Ordering},
+    },
     time::Duration,
 };
 
@@ -35,6 +38,8 @@ pub(super) struct SyncStatus {
     applied: watch::Sender<Revision>,
     /// True if nothing is known to be missing here.
     is_current: watch::Sender<bool>,
+    /// True while the local records cannot be brought up to date by the watch. Every request reads this.
+    needs_load: AtomicBool,
 }
 
 #[derive(Debug)]
@@ -68,7 +73,12 @@ impl SyncStatus {
             is_full: false,
             has_lost_records: false,
         };
-        Self { state: Mutex::new(state), applied: watch::Sender::new(applied), is_current: watch::Sender::new(false) }
+        Self {
+            state: Mutex::new(state),
+            applied: watch::Sender::new(applied),
+            is_current: watch::Sender::new(false),
+            needs_load: AtomicBool::new(false),
+        }
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -110,6 +120,15 @@ impl SyncStatus {
         self.record_answer(head);
     }
 
+    pub(super) fn record_need_of_load(&self, needs_load: bool) {
+        self.needs_load.store(needs_load, Ordering::Release);
+    }
+
+    /// Returns true if etcd has newer records, which are not loaded yet. Without etcd, the local ones are the best there are.
+    pub(super) fn is_outdated(&self) -> bool {
+        self.needs_load.load(Ordering::Acquire) && self.unavailable_for().is_none() && !self.has_lost_records()
+    }
+
     /// Records that etcd has lost all records. Changes are refused until it has records again.
     pub(super) fn record_loss(&self) {
         if !std::mem::replace(&mut self.state().has_lost_records, true) {
@@ -142,6 +161,7 @@ impl SyncStatus {
             (state.head, state.confirmed) = (revision, revision);
         }
         self.applied.send_replace(revision);
+        self.record_need_of_load(false);
         self.update_lag(&mut self.state());
     }
 
