@@ -101,6 +101,20 @@ tests:
             exp_annotations:
               summary: etcd uses 80 % of its quota. Defragment it, or raise the quota.
 
+  - name: a member of etcd restarts, and later dies
+    interval: 5m
+    input_series:
+      - { series: 'triton_etcd_members{job="triton", instance="one"}', values: "3+0x5" }
+      - { series: 'triton_etcd_members_answering{job="triton", instance="one"}', values: "3 2 3 2 2 2" }
+    alert_rule_test:
+      - { alertname: TritonTubeEtcdMemberMissing, eval_time: 20m, exp_alerts: [] }
+      - alertname: TritonTubeEtcdMemberMissing
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: A member of etcd is missing, so the next failure may stop all changes. Bring it back, or replace it.
+
   - name: disks fail and fill up, and old damage raises no alert
     interval: 5m
     input_series:

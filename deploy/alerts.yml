@@ -113,6 +113,13 @@ groups:
         annotations:
           summary: etcd uses 80 % of its quota. Defragment it, or raise the quota.
 
+      - alert: TritonTubeEtcdMemberMissing
+        expr: max(triton_etcd_members - triton_etcd_members_answering) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: A member of etcd is missing, so the next failure may stop all changes. Bring it back, or replace it.
+
       - alert: TritonTubeEtcdFull
         expr: max(triton_etcd_full) == 1
         labels: { severity: critical }

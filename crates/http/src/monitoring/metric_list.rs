@@ -257,6 +257,8 @@ const ETCD: Group = Group {
         gauge("triton_etcd_database_bytes", &[], "Size of the database of etcd's fullest member"),
         gauge("triton_etcd_used_bytes", &[], "Part of etcd's database that a defragmentation would keep"),
         gauge("triton_etcd_quota_bytes", &[], "Size at which etcd's fullest member refuses changes"),
+        gauge("triton_etcd_members", &[], "Members of etcd that vote"),
+        gauge("triton_etcd_members_answering", &[], "Members of etcd that take part now"),
         counter("triton_etcd_compactions_total", &[], "Times that this process compacted etcd's history"),
         gauge("triton_etcd_full", &[], "1 while etcd refuses changes because it has reached its quota"),
     ],

@@ -21,8 +21,8 @@ pub use change::{CHANGE_BYTES_MAX, CHANGE_OPS_MAX, Change, Effect, Expect, Opera
 pub use decide::decide;
 pub use disk_reserve::DiskReserve;
 pub use etcd::{
-    Etcd, EtcdAddress, EtcdAddressError, EtcdCondition, EtcdError, EtcdJournal, EtcdSettings, EtcdSpace, EtcdTls,
-    EtcdUser,
+    Etcd, EtcdAddress, EtcdAddressError, EtcdCondition, EtcdError, EtcdJournal, EtcdMembers, EtcdSettings, EtcdSpace,
+    EtcdTls, EtcdUser,
 };
 pub use sqlite_journal::SqliteJournal;
 pub use term::{Fenced, Term};

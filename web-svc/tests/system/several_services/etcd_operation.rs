@@ -269,3 +269,14 @@ async fn password_works_across_restarts_of_etcd_and_changes_of_its_users() {
     accepts_changes(&web).await;
     assert!(!web.process.log().contains(fs::read_to_string(dir.join("etcd.password")).unwrap().trim()));
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn dead_member_is_reported_until_it_returns_even_if_no_flag_names_it() {
+    let mut etcd = Etcd::start_with(EtcdOptions { members: 3, ..EtcdOptions::default() }).await;
+    let web = WebService::start(&["--metadata", &format!("etcd://{}", etcd.endpoints()[0])]).await;
+    etcd.member(2).kill();
+    eventually(SETTLE_DEADLINE, || has_finding(&web, "etcd-member-missing")).await;
+    assert!(web.text("/metrics").await.contains("triton_etcd_members_answering 2\n"));
+    etcd.member(2).restart();
+    eventually(SETTLE_DEADLINE, || async { !has_finding(&web, "etcd-member-missing").await }).await;
+}

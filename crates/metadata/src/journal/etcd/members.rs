@@ -32,7 +32,7 @@ pub(super) struct Members {
 /// One member.
 pub(super) struct Member {
     number: usize,
-    url: String,
+    pub(super) url: String,
     client: Client,
     connector: Arc<Connector>,
     /// True if the next request has to sign in with the password first.

@@ -44,7 +44,7 @@ use uuid::Uuid;
 pub use address::{EtcdAddress, EtcdAddressError};
 pub use error::EtcdError;
 pub use settings::{EtcdSettings, EtcdTls, EtcdUser};
-pub use upkeep::{EtcdCondition, EtcdSpace};
+pub use upkeep::{EtcdCondition, EtcdMembers, EtcdSpace};
 
 use self::{
     known_processes::KnownProcesses, members::Members, receipt::Receipts, receipt_cleaner::ReceiptCleaner,

@@ -125,6 +125,10 @@ fn services(facts: &Facts) -> Vec<Finding> {
     if let Some(advice) = services.etcd.version_warning() {
         findings.push(finding(Warning, "etcd-unsafe-version", "This version of etcd can corrupt its data", &advice));
     }
+    if let Some(advice) = services.etcd.members.warning() {
+        let found = finding(Warning, "etcd-member-missing", "The database (etcd) lacks a member", &advice);
+        findings.push(counting(services.etcd.members.answering as u64, found));
+    }
     if services.etcd.lacks_compaction {
         let advice = "etcd refuses compactions by TritonTube, or other programs may need the history. Start etcd with \
                       `--auto-compaction-retention 1h`. This advice ends with its next compaction.";

@@ -32,6 +32,7 @@ const FINDINGS: Record<string, [Text, Text] | undefined> = {
   'etcd-space-ending': [m.machines_etcd_space, m.machines_etcd_space_hint],
   'etcd-not-compacted': [m.machines_etcd_history, m.machines_etcd_history_hint],
   'etcd-unsafe-version': [m.machines_etcd_version, m.machines_etcd_version_hint],
+  'etcd-member-missing': [m.machines_etcd_member, m.machines_etcd_member_hint],
   'machine-away': [m.machines_away, m.machines_away_hint],
   'machine-unused': [m.machines_away, m.machines_unused_hint],
   'machine-replaced': [m.machines_replaced, m.machines_replaced_hint],
@@ -101,7 +102,15 @@ const SURVIVAL: Record<string, Text | undefined> = {
 };
 
 /** The server's advice for these findings has details that no value contains. */
-const DETAILED = ['changes-blocked', 'etcd-space-ending', 'mail-paused', 'older-processes', 's3-away', 's3-refuses-writes'];
+const DETAILED = [
+  'changes-blocked',
+  'etcd-member-missing',
+  'etcd-space-ending',
+  'mail-paused',
+  'older-processes',
+  's3-away',
+  's3-refuses-writes',
+];
 
 const REASONS: Record<string, (() => string) | undefined> = {
   'runs-website': m.machines_off_website,

@@ -1,5 +1,7 @@
 //! The size and the version of etcd's members, and the warnings about them. Pure.
 
+use super::EtcdMembers;
+
 /// From this share of the quota on, an operator has to act.
 const WARNING_PERCENT: u64 = 80;
 /// From this share on, space matters more than the history of other programs.
@@ -38,6 +40,7 @@ pub struct EtcdCondition {
     pub unsafe_version: Option<String>,
     /// True if neither the leader nor etcd itself seems to compact the history.
     pub lacks_compaction: bool,
+    pub members: EtcdMembers,
 }
 
 impl EtcdCondition {
@@ -46,7 +49,7 @@ impl EtcdCondition {
         Self {
             space: members.iter().map(|member| member.space).max_by_key(|space| (space.percent(), space.file_bytes)),
             unsafe_version: versions.find(|version| UNSAFE_VERSIONS.contains(&version.as_str())).cloned(),
-            lacks_compaction: false,
+            ..Self::default()
         }
     }
 
@@ -70,7 +73,7 @@ impl EtcdCondition {
 
     /// All warnings.
     pub fn warnings(&self) -> impl Iterator<Item = String> + use<> {
-        self.space_warning().into_iter().chain(self.version_warning())
+        self.space_warning().into_iter().chain(self.version_warning()).chain(self.members.warning())
     }
 }
 
@@ -79,6 +82,8 @@ impl EtcdCondition {
 pub(super) struct MemberReport {
     pub(super) space: EtcdSpace,
     pub(super) version: String,
+    /// The number of other members to which it is connected, if it tells.
+    pub(super) active_peers: Option<usize>,
 }
 
 impl MemberReport {
@@ -94,7 +99,9 @@ impl MemberReport {
             quota_bytes: number("etcd_server_quota_backend_bytes ").filter(|n| *n != 0)?.try_into().unwrap_or(u64::MAX),
         };
         let (version, _) = after("etcd_server_version{server_version=\"")?.split_once('"')?;
-        Some(Self { space, version: version.to_owned() })
+        let peers: Vec<&str> = text.lines().filter(|line| line.starts_with("etcd_network_active_peers{")).collect();
+        let active_peers = (!peers.is_empty()).then(|| peers.iter().filter(|line| line.ends_with(" 1")).count());
+        Some(Self { space, version: version.to_owned(), active_peers })
     }
 }
 

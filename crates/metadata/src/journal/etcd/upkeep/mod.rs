@@ -4,6 +4,7 @@
 
 mod compaction;
 mod condition;
+mod member_count;
 
 use std::{sync::Arc, time::Duration};
 
@@ -16,7 +17,10 @@ use tokio::{
 use tokio_util::sync::CancellationToken;
 use triton_http::{background::BackgroundWork, error_chain};
 
-pub use self::condition::{EtcdCondition, EtcdSpace};
+pub use self::{
+    condition::{EtcdCondition, EtcdSpace},
+    member_count::EtcdMembers,
+};
 
 use self::{compaction::History, condition::MemberReport};
 use super::{
@@ -85,8 +89,7 @@ impl Upkeep {
     }
 
     async fn check(&mut self) {
-        let reports = join_all(self.journal.members.all().iter().map(|member| self.report(member))).await;
-        let condition = EtcdCondition::of(&reports.into_iter().flatten().collect::<Vec<_>>());
+        let condition = self.measure().await;
         let Some(space) = condition.space else { return };
         let lacks_compaction = self.condition.borrow().lacks_compaction;
         self.publish(EtcdCondition { lacks_compaction, ..condition }, space);
@@ -115,6 +118,22 @@ impl Upkeep {
         if let Ok(lacks_compaction) = self.lacks_compaction(keep).await {
             self.condition.send_modify(|condition| condition.lacks_compaction = lacks_compaction);
         }
+    }
+
+    async fn measure(&self) -> EtcdCondition {
+        let members = self.journal.members.all();
+        let answers = join_all(members.iter().map(|member| self.report(member))).await;
+        let silent = members.iter().zip(&answers).filter(|(_, answer)| answer.is_none());
+        let silent = silent.map(|(member, _)| member.url.clone()).collect();
+        let reports: Vec<MemberReport> = answers.into_iter().flatten().collect();
+        let total = self.count_voters().await.unwrap_or(members.len());
+        EtcdCondition { members: EtcdMembers::of(total, &reports, silent), ..EtcdCondition::of(&reports) }
+    }
+
+    async fn count_voters(&self) -> Result<usize, EtcdError> {
+        let list =
+            self.journal.members.ask_any("listing its members", |mut client| async move { client.member_list().await });
+        Ok(list.await?.members().iter().filter(|member| !member.is_learner()).count())
     }
 
     /// Returns true if the operator has asked for compactions, or if etcd provably has no keys of other programs.
@@ -174,7 +193,7 @@ impl Upkeep {
             used_bytes: status.raft_used_db_size().unsigned_abs(),
             quota_bytes: self.settings.quota_bytes,
         };
-        Some(MemberReport { space, version: status.version().to_owned() })
+        Some(MemberReport { space, version: status.version().to_owned(), active_peers: None })
     }
 
     #[expect(clippy::cast_precision_loss, reason = "gauges are floating point numbers")]
@@ -182,9 +201,12 @@ impl Upkeep {
         metrics::gauge!("triton_etcd_database_bytes").set(space.file_bytes as f64);
         metrics::gauge!("triton_etcd_used_bytes").set(space.used_bytes as f64);
         metrics::gauge!("triton_etcd_quota_bytes").set(space.quota_bytes as f64);
-        let warnings = [condition.space_warning(), condition.version_warning()];
+        metrics::gauge!("triton_etcd_members").set(condition.members.total as f64);
+        metrics::gauge!("triton_etcd_members_answering").set(condition.members.answering as f64);
+        let warnings_of = |one: &EtcdCondition| [one.space_warning(), one.version_warning(), one.members.warning()];
+        let warnings = warnings_of(&condition);
         let before = self.condition.send_replace(condition);
-        for pair in [before.space_warning(), before.version_warning()].into_iter().zip(warnings) {
+        for pair in warnings_of(&before).into_iter().zip(warnings) {
             if let (None, Some(warning)) = pair {
                 tracing::warn!("{warning}");
             }
