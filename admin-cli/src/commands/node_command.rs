@@ -219,6 +219,7 @@ fn health(node: &Node) -> String {
     let since = node.health_since.map(|since| format!(" since {}", since.strftime("%F %T UTC")));
     let remarks = [
         node.wrong_secret.then(|| " (wrong secret)".to_owned()),
+        node.clock_differs.then(|| " (clock differs)".to_owned()),
         node.outdated.then(|| " (outdated)".to_owned()),
         node.found_instead.map(|other| format!(" (node {other} answers instead)")),
         node.reconciling.then(|| " (reconciling)".to_owned()),

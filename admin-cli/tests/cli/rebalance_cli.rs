@@ -29,6 +29,7 @@ pub(crate) fn node(staged: bool) -> Node {
         health: NodeHealth::Up,
         health_since: None,
         wrong_secret: false,
+        clock_differs: false,
         outdated: false,
         found_instead: None,
         used_bytes: 0,

@@ -6,6 +6,11 @@ use triton_api::{ProblemType, rest::storage::route::BLOB_PREFIX, secret::Signatu
 use crate::{ClientError, node::node_tls};
 
 impl ClientError {
+    /// Returns true if a storage node has refused a valid signature, because the two clocks differ too much.
+    pub fn is_wrong_clock(&self) -> bool {
+        matches!(self, Self::Problem(problem) if problem.detail == SignatureError::Stale.to_string())
+    }
+
     /// Returns true if a call to a storage node failed because the cluster secrets differ, or one side has none.
     ///
     /// Returns false for a silent node. It also does for a wrong clock, unless the refusal names no reason.

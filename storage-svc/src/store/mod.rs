@@ -182,6 +182,7 @@ impl Store {
             reconciling: false,
             outdated: self.is_outdated(),
             uptime_seconds: Some(self.uptime_seconds()),
+            now: Some(jiff::Timestamp::now()),
             scrub: self.with_scrub(|state| state.progress),
         })
     }

@@ -94,6 +94,9 @@ pub struct Node {
     /// True if the node counts as silent because it has another cluster secret than the answering process.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub wrong_secret: bool,
+    /// True if the node's clock differs from that of the answering web service by more than two minutes.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub clock_differs: bool,
     /// True if the node was away for too long, or comes from an old snapshot. It serves nothing until it is emptied.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub outdated: bool,

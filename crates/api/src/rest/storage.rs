@@ -185,6 +185,9 @@ pub struct NodeInfo {
     /// The total time for which the node has run, in seconds. Absent for versions before 0.6.0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub uptime_seconds: Option<i64>,
+    /// The time by the node's clock. Absent for versions before 0.6.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub now: Option<Timestamp>,
     /// The progress of verifying all blobs.
     #[serde(default)]
     pub scrub: Scrub,
@@ -365,6 +368,7 @@ mod tests {
             reconciling: false,
             outdated: false,
             uptime_seconds: None,
+            now: None,
             scrub: Scrub::default(),
         };
         assert!(empty.is_empty());

@@ -86,6 +86,7 @@ impl Announcer {
                 let is_unused = info.epoch.is_none() && info.is_empty() && info.disk == DiskState::Ok;
                 Err(if is_unused { Miss::EmptyNode(info.id) } else { Miss::OtherNode(info.id) })
             }
+            Ok(Err(error)) if error.is_wrong_clock() => Err(Miss::WrongClock),
             Ok(Err(error)) => {
                 tracing::debug!(node.id = %node.id, %error, "a node does not answer");
                 Err(if error.is_wrong_secret() { Miss::WrongSecret } else { Miss::Silence })

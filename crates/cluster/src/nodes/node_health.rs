@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 use tokio::{sync::watch, time::Instant};
 use triton_api::{
     NodeId,
@@ -22,12 +22,16 @@ use super::{
 pub(crate) const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 /// After this many missed probes in a row, a node counts as down.
 const MISSES_DOWN: u32 = 3;
+/// Far more than a round of probes takes, and less than signatures tolerate.
+const CLOCK_DIFFERENCE_MAX: SignedDuration = SignedDuration::from_mins(2);
 
 /// The reason why a probe failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Miss {
     Silence,
     WrongSecret,
+    /// It refuses signatures, because the clocks differ.
+    WrongClock,
     /// It was away for too long, and serves nothing.
     Outdated,
     /// This node answers at the address.
@@ -53,6 +57,8 @@ pub(crate) struct NodeStatus {
     pub(crate) miss: Option<Miss>,
     /// The time since which all probes have failed in this way.
     miss_since: Option<Instant>,
+    /// True if the last probe showed that its clock differs from that of this process.
+    pub(crate) has_other_clock: bool,
 }
 
 impl NodeStatus {
@@ -84,6 +90,10 @@ impl NodeStatus {
 
     fn after_probe(self, answer: Result<NodeInfo, Miss>) -> Self {
         let answered = answer.is_ok();
+        let has_other_clock = match &answer {
+            Ok(info) => info.now.is_some_and(|now| Timestamp::now().duration_since(now).abs() > CLOCK_DIFFERENCE_MAX),
+            Err(miss) => *miss == Miss::WrongClock,
+        };
         let is_new_series = self.started.is_none() || answered != (self.misses == Some(0));
         let (since, started) =
             if is_new_series { (Some(Timestamp::now()), Some(Instant::now())) } else { (self.since, self.started) };
@@ -96,12 +106,13 @@ impl NodeStatus {
                 info: answer.ok(),
                 miss: None,
                 miss_since: None,
+                has_other_clock,
             };
         }
         let misses = Some(self.misses.unwrap_or(0).saturating_add(1));
         let miss = answer.err();
         let miss_since = if miss == self.miss { self.miss_since } else { Some(Instant::now()) };
-        Self { misses, answers: 0, since, started, info: self.info, miss, miss_since }
+        Self { misses, answers: 0, since, started, info: self.info, miss, miss_since, has_other_clock }
     }
 }
 
@@ -190,6 +201,16 @@ mod tests {
             status = status.after_probe(Err(Miss::Silence));
             assert_eq!(status.health(), expected);
         }
+    }
+
+    #[test]
+    fn clock_differs_from_two_minutes_on_in_either_direction() {
+        let differs = |minutes| {
+            let now = Some(Timestamp::now() + SignedDuration::from_mins(minutes));
+            let info = NodeInfo { now, ..crate::sample::info(NodeId::from_u128(1)) };
+            NodeStatus::default().after_probe(Ok(info)).has_other_clock
+        };
+        assert_eq!([-3, -1, 1, 3].map(differs), [true, false, false, true]);
     }
 
     #[tokio::test(start_paused = true)]

@@ -163,6 +163,7 @@ fn node_of(record: &LayoutRecord, node: &LayoutNode, board: &HealthBoard) -> Nod
         machine: None,
         same_disk_as: None,
         wrong_secret: status.miss == Some(Miss::WrongSecret),
+        clock_differs: status.has_other_clock,
         outdated: status.miss == Some(Miss::Outdated),
         found_instead: if let Some(Miss::OtherNode(id) | Miss::EmptyNode(id)) = status.miss { Some(id) } else { None },
         used_bytes: info.as_ref().map_or(0, |info| info.used_bytes),

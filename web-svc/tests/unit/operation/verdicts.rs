@@ -281,3 +281,13 @@ fn outdated_node_is_not_reported_as_silent() {
     facts.survey.nodes[0].outdated = true;
     assert_eq!(codes(&facts), ["disk-outdated"]);
 }
+
+#[test]
+fn clock_of_the_minority_is_the_wrong_one() {
+    let mut facts = installation(&["a", "b", "c"], 3);
+    facts.survey.nodes[1].clock_differs = true;
+    let summary = judge(&facts).summary;
+    assert_eq!((summary.code.as_str(), summary.values.machines), ("clock-wrong", vec!["b".to_owned()]));
+    facts.survey.nodes[2].clock_differs = true;
+    assert_eq!(codes(&facts), ["own-clock-wrong"]);
+}

@@ -73,7 +73,9 @@ fn new_disk(machine: &NodeGroup<'_>) -> Option<Finding> {
 }
 
 fn absence(storage: &Storage<'_>, machine: &NodeGroup<'_>) -> Option<Finding> {
-    let nodes = down_nodes(machine, |node| !node.wrong_secret && !node.outdated && node.found_instead.is_none())?;
+    let nodes = down_nodes(machine, |node| {
+        !(node.wrong_secret || node.outdated || node.clock_differs) && node.found_instead.is_none()
+    })?;
     let node = nodes.iter().max_by_key(|node| node.partitions)?;
     let is_whole = nodes.len() == machine.nodes.len();
     let name = if is_whole { machine.name.clone() } else { format!("A disk of {}", machine.name) };

@@ -32,7 +32,9 @@ const WORK_TIME_MAX: SignedDuration = SignedDuration::from_hours(1);
 
 /// All findings, the worst first.
 pub(super) fn all(facts: &Facts, storage: &Storage<'_>, space: &VideoSpace) -> Vec<Finding> {
-    let mut findings = outages(storage);
+    // A wrong clock comes first among the warnings, because it can cause the others.
+    let mut findings = Vec::from_iter(wrong_clock(storage));
+    findings.extend(outages(storage));
     findings.extend(facts.bucket.iter().flat_map(super::bucket_findings::all));
     findings.extend(super::absence_findings::all(storage));
     findings.extend(storage.machines.iter().flat_map(disk_faults));
@@ -87,6 +89,19 @@ fn outages(storage: &Storage<'_>) -> Vec<Finding> {
         findings.push(naming(machines, finding(Critical, "uploads-fail", "Uploads fail", &advice)));
     }
     findings
+}
+
+/// Only differences are known. If most machines differ from this web service, its own clock is the wrong one.
+fn wrong_clock(storage: &Storage<'_>) -> Option<Finding> {
+    let differing = storage.names(|node| node.clock_differs);
+    let advice = "Set the time there, and turn on its synchronisation. With a cluster secret, machines refuse each \
+                  other from a difference of five minutes on.";
+    if differing.len() > 1 && 2 * differing.len() > storage.machines.len() {
+        let text = "The clock of this web service differs from those of the storage nodes";
+        return Some(finding(Warning, "own-clock-wrong", text, advice));
+    }
+    let text = format!("The clock of {} differs from that of this web service", differing.join(", "));
+    (!differing.is_empty()).then(|| naming(differing, finding(Warning, "clock-wrong", &text, advice)))
 }
 
 fn disk_faults(machine: &NodeGroup<'_>) -> Vec<Finding> {

@@ -74,6 +74,8 @@ const FINDINGS: Record<string, [Text, Text] | undefined> = {
   'return-lacks-room': [m.machines_return_no_room, m.machines_no_room_hint],
   'move-lacks-room': [m.machines_move_no_room, m.machines_move_no_room_hint],
   'wrong-secret': [m.machines_wrong_secret, m.machines_wrong_secret_hint],
+  'clock-wrong': [m.machines_clock, m.machines_clock_hint],
+  'own-clock-wrong': [m.machines_own_clock, m.machines_clock_hint],
   'disk-outdated': [m.machines_outdated, m.machines_outdated_hint],
   'disk-replaced': [m.machines_other_disk, m.machines_other_disk_hint],
 };
