@@ -14,11 +14,11 @@ use triton_metadata::{
     membership::Membership,
     store::{Store, StoreError, caption_index::CaptionIndex},
 };
-use triton_records::VideoRecord;
+use triton_records::{ConfirmedTime, VideoRecord};
 use triton_ring::{Ring, hot_cache::HotCache};
 
 use crate::{
-    base::http::admission::Admission,
+    base::{http::admission::Admission, running_time::RunningTimeCounter},
     config::PageFiles,
     ingest::{live::Live, speech::Speech, uploads::Uploads},
     library::{
@@ -95,6 +95,8 @@ pub struct AppParts {
     pub(crate) tasks: TaskTracker,
     /// The marks of the handovers, removals and other tasks that this process runs.
     pub(crate) held_marks: HeldMarks,
+    /// Confirms the date for permanent deletions.
+    pub(crate) running_time: RunningTimeCounter,
     /// The permit to check a file against its owner's quota.
     pub(crate) quota_checks: Arc<Semaphore>,
     /// Adds up the reports of players until they are committed.
@@ -164,6 +166,11 @@ impl App {
 
     pub(crate) fn now(&self) -> Timestamp {
         self.store.now()
+    }
+
+    /// The time by which the leader deletes for good. A wrong clock does not advance it.
+    pub(crate) async fn confirmed_time(&self) -> Result<ConfirmedTime, StoreError> {
+        Box::pin(self.running_time.confirm(&self.store, &*self.journal)).await
     }
 
     /// The pipeline for probes and plans. All processes have to understand their results.

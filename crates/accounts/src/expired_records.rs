@@ -12,6 +12,7 @@ use triton_metadata::{
     journal::{Change, Expect, Journal},
     store::Store,
 };
+use triton_records::ConfirmedTime;
 
 /// The time between two rounds. Expired records are never used, they only need space.
 const INTERVAL: Duration = Duration::from_secs(10 * 60);
@@ -31,9 +32,13 @@ impl ExpiredRecords {
     }
 
     async fn delete(&self, now: Timestamp, stop: &CancellationToken) -> Result<(), ApiError> {
+        let confirmed = self.store.confirmed_time().await?;
         for kind in RecordKind::KNOWN.iter().filter(|kind| kind.expires()) {
+            // The records that are worth a backup must survive a wrong clock. The others are many, and short-lived.
+            let time =
+                if kind.is_backed_up() { confirmed } else { ConfirmedTime { date: now, settled_revision: u64::MAX } };
             loop {
-                let expired = self.store.expired_records(kind.name(), now, CHANGE_RECORDS_MAX).await?;
+                let expired = self.store.expired_records(kind.name(), time, CHANGE_RECORDS_MAX).await?;
                 if expired.is_empty() || stop.is_cancelled() {
                     break;
                 }
@@ -65,12 +70,12 @@ mod tests {
     use serde_json::json;
     use triton_api::{TokenId, UserId};
     use triton_metadata::{journal::SqliteJournal, store::Durability};
-    use triton_records::RecordKey;
+    use triton_records::{RecordKey, RunningTime};
 
     use super::*;
 
     #[tokio::test]
-    async fn only_expired_records_are_deleted() {
+    async fn only_expired_records_are_deleted_and_lasting_ones_only_after_days_of_running() {
         let dir = tempfile::tempdir().unwrap();
         let store = Store::open(&dir.path().join("catalog.db"), Durability::Full).await.unwrap();
         let journal: Arc<dyn Journal> = Arc::new(SqliteJournal::new(store.clone()));
@@ -91,9 +96,20 @@ mod tests {
         ];
         let put =
             |change: Change, (key, value): &(RecordKey, _)| change.put(key.clone(), Expect::Absent, value).unwrap();
-        journal.commit(live.iter().chain(&expired).fold(Change::new(), put)).await.unwrap();
+        let revision = journal.commit(live.iter().chain(&expired).fold(Change::new(), put)).await.unwrap();
 
-        ExpiredRecords::new(store.clone(), journal).delete(now, &CancellationToken::new()).await.unwrap();
+        let work = ExpiredRecords::new(store.clone(), Arc::clone(&journal));
+        work.delete(now, &CancellationToken::new()).await.unwrap();
+        for (key, _) in &expired {
+            let exists = store.get::<serde_json::Value>(key).await.unwrap().is_some();
+            assert_eq!(exists, matches!(key.kind(), RecordKind::Token | RecordKind::Activity), "{key}");
+        }
+
+        let (mut running, days) = (RunningTime::default(), SignedDuration::from_hours(72));
+        running.advance(SignedDuration::ZERO, now - days, revision.get());
+        running.advance(days, now, revision.get());
+        journal.commit(Change::new().put(RecordKey::running_time(), Expect::Absent, &running).unwrap()).await.unwrap();
+        work.delete(now, &CancellationToken::new()).await.unwrap();
         for (records, exists) in [(live, true), (expired, false)] {
             for (key, _) in records {
                 assert_eq!(store.get::<serde_json::Value>(&key).await.unwrap().is_some(), exists, "{key}");

@@ -5,12 +5,12 @@
 use std::{
     sync::{
         Arc,
-        atomic::{AtomicU64, Ordering},
+        atomic::{AtomicI64, AtomicU64, Ordering},
     },
     time::Duration,
 };
 
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 use tokio::{
     sync::Notify,
     time::{Instant, timeout},
@@ -23,12 +23,14 @@ pub struct Clock(Arc<Lead>);
 #[derive(Debug, Default)]
 struct Lead {
     seconds: AtomicU64,
+    /// The error of the date alone.
+    error_seconds: AtomicI64,
     advanced: Notify,
 }
 
 impl Clock {
     pub fn now(&self) -> Timestamp {
-        Timestamp::now() + self.lead()
+        Timestamp::now() + self.lead() + SignedDuration::from_secs(self.0.error_seconds.load(Ordering::Relaxed))
     }
 
     /// The current time on a clock that never goes back. Compare it only with other results of this function.
@@ -52,6 +54,11 @@ impl Clock {
     pub fn advance(&self, time: Duration) {
         self.0.seconds.fetch_add(time.as_secs(), Ordering::Relaxed);
         self.0.advanced.notify_waiters();
+    }
+
+    /// Makes the date wrong by this much, although no time passes. Only for tests.
+    pub fn set_error(&self, error: SignedDuration) {
+        self.0.error_seconds.store(error.as_secs(), Ordering::Relaxed);
     }
 
     fn lead(&self) -> Duration {

@@ -13,6 +13,7 @@ mod messages;
 mod packed;
 mod position_record;
 mod record_key;
+mod running_time;
 mod stream_record;
 mod trash_record;
 mod upload_record;
@@ -41,6 +42,7 @@ pub use messages::{
 pub use packed::{Deflated, HistoryRecord, RenditionsRecord, StoredRendition, TrackSummary};
 pub use position_record::PositionRecord;
 pub use record_key::RecordKey;
+pub use running_time::{ConfirmedTime, RunningTime};
 pub use stream_record::{StreamLinkTarget, StreamRecord};
 pub use trash_record::{EarlyTrash, TrashRecord};
 pub use upload_record::{UploadKind, UploadRecord, UploadState};

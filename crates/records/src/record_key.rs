@@ -268,6 +268,11 @@ impl RecordKey {
     /// The common prefix of these keys.
     pub const STOPPED_TASKS_PREFIX: &str = "cluster/stopped-task/";
 
+    /// The time for which the site has been running.
+    pub fn running_time() -> Self {
+        Self("cluster/running-time".to_owned())
+    }
+
     /// The used space on each of the last days.
     pub fn space_history() -> Self {
         Self("cluster/space-history".to_owned())

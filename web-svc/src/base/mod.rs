@@ -3,3 +3,4 @@
 pub mod catalogue;
 pub(crate) mod events;
 pub mod http;
+pub(crate) mod running_time;

@@ -54,7 +54,7 @@ use self::{
 };
 use crate::{
     app::{App, AppParts},
-    base::http::admission::Admission,
+    base::{http::admission::Admission, running_time::RunningTimeCounter},
     config::{Config, Role, RtmpAddresses},
     ingest::{
         jobs::Worker,
@@ -267,6 +267,7 @@ async fn build_app(
         uploads: Uploads::new(config.upload_expiry_hours),
         tasks: TaskTracker::new(),
         held_marks: HeldMarks::default(),
+        running_time: RunningTimeCounter::new(&config.clock),
         quota_checks: Arc::new(Semaphore::new(1)),
         followers: Followers::default(),
         reports: Reports::default(),

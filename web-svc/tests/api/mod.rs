@@ -18,3 +18,4 @@ mod traced_uploads;
 pub(crate) mod tus;
 pub(crate) mod videos;
 mod webhooks;
+mod wrong_clock;

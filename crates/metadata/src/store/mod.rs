@@ -61,7 +61,7 @@ pub use video_queries::{VideoListing, VideoPosition};
 pub use write_transaction::WriteTransaction;
 
 use triton_http::Clock;
-use triton_records::RecordKey;
+use triton_records::{ConfirmedTime, RecordKey, RunningTime};
 
 use crate::journal::Revision;
 
@@ -371,14 +371,26 @@ impl Store {
         Ok(rows.iter().filter_map(decode_row).collect())
     }
 
+    /// The time that the leader has last confirmed. It is some minutes behind.
+    pub async fn confirmed_time(&self) -> Result<ConfirmedTime, StoreError> {
+        let counted = self.get::<RunningTime>(&RecordKey::running_time()).await?;
+        Ok(counted.map_or(ConfirmedTime::NONE, |counted| counted.value.confirmed(self.now())))
+    }
+
     /// The keys of records of one kind whose field `expires_at` is in the past, at most `limit`.
-    pub async fn expired_records(&self, kind: &str, now: Timestamp, limit: u32) -> Result<Vec<RecordKey>, StoreError> {
+    pub async fn expired_records(
+        &self,
+        kind: &str,
+        time: ConfirmedTime,
+        limit: u32,
+    ) -> Result<Vec<RecordKey>, StoreError> {
         // Both times are in UTC and have the same format up to the seconds, so they can be compared as texts.
-        let query = "SELECT key FROM records WHERE key >= ? AND key < ? AND value ->> 'expires_at' < ? LIMIT ?";
+        let query = "SELECT key FROM records WHERE key >= ? AND key < ? AND value ->> 'expires_at' < ? AND revision <= ? LIMIT ?";
         let rows = sqlx::query(query)
             .bind(format!("{kind}/"))
             .bind(format!("{kind}/\u{7f}"))
-            .bind(now.strftime("%FT%T").to_string())
+            .bind(time.date.strftime("%FT%T").to_string())
+            .bind(i64::try_from(time.settled_revision).unwrap_or(i64::MAX))
             .bind(limit)
             .fetch_all(&self.readers)
             .await

@@ -137,14 +137,20 @@ pub(super) fn match_text(query: &mut QueryBuilder<Sqlite>, search: Option<&str>,
 
 impl Store {
     /// Videos that were deleted before this time and can still be restored, at most `limit`.
-    pub async fn videos_deleted_before(&self, time: Timestamp, limit: u32) -> Result<Vec<VideoId>, StoreError> {
+    pub async fn videos_deleted_before(
+        &self,
+        time: Timestamp,
+        revision_max: u64,
+        limit: u32,
+    ) -> Result<Vec<VideoId>, StoreError> {
         // Both times are in UTC and have the same format up to the seconds, so they can be compared as texts.
         let rows = sqlx::query(
             "SELECT v.id FROM videos v JOIN records r ON r.key = v.record_key
-             WHERE v.state = ? AND r.value ->> '$.deleted_at' < ? LIMIT ?",
+             WHERE v.state = ? AND r.value ->> '$.deleted_at' < ? AND r.revision <= ? LIMIT ?",
         )
         .bind(DELETED)
         .bind(time.strftime("%FT%T").to_string())
+        .bind(i64::try_from(revision_max).unwrap_or(i64::MAX))
         .bind(limit)
         .fetch_all(&self.readers)
         .await

@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use jiff::Timestamp;
 use serde::de::IgnoredAny;
 use tokio_util::sync::CancellationToken;
 use triton_accounts::Identity;
@@ -20,7 +21,7 @@ use crate::{
     app::App,
     library::{
         collections::{
-            deletion_day::{change_if_due, find_due},
+            deletion_day::{change_if_due, find_due, is_due},
             noted,
         },
         videos::lifecycle::Commit,
@@ -61,8 +62,9 @@ impl DeletionDays {
         if self.app.store.unfinished(WorkKind::Restore).await?.is_some() {
             return Ok(());
         }
+        let confirmed = self.app.confirmed_time().await?.date;
         for id in collections {
-            if let Err(error) = empty(&self.app, id).await {
+            if let Err(error) = empty(&self.app, id, confirmed).await {
                 tracing::warn!(collection.id = %id, ?error, "cannot empty a collection; the next round continues");
             }
         }
@@ -70,8 +72,8 @@ impl DeletionDays {
     }
 }
 
-async fn empty(app: &App, id: CollectionId) -> Result<(), ApiError> {
-    if find_due(&app.store, id).await?.is_none() {
+async fn empty(app: &App, id: CollectionId, confirmed: Timestamp) -> Result<(), ApiError> {
+    if !find_due(&app.store, id).await?.is_some_and(|collection| is_due(&collection.value, confirmed)) {
         return Ok(());
     }
     for video in app.store.videos_at_home_in(id).await? {

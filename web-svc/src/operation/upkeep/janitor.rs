@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use futures_util::{StreamExt, stream};
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 use tokio::{
     sync::broadcast,
     time::{Instant, sleep},
@@ -29,6 +29,8 @@ const ROUND_INTERVAL: Duration = Duration::from_secs(5);
 const FORMER_FILES_INTERVAL: Duration = Duration::from_secs(3600);
 /// The pause between two searches for loans that a crash has left behind.
 const LOANS_INTERVAL: Duration = Duration::from_secs(300);
+/// Trash waits for seconds. A longer wait comes from a clock that was ahead, and would block the trash behind it.
+const TRASH_WAIT_MAX: SignedDuration = SignedDuration::from_hours(24);
 /// The number of trash records per round.
 const ROUND_MAX: u32 = 32;
 /// The number of jobs that one change deletes.
@@ -107,13 +109,15 @@ async fn round(
     abandoned: &mut AbandonedUploads,
     last_changes: &mut tus::LastChanges,
 ) -> Result<(), StoreError> {
-    tus::sweep(app, last_changes).await?;
+    let time = app.confirmed_time().await?;
+    tus::sweep(app, last_changes, time.date).await?;
     abandoned.delete(app).await?;
-    deletion::delete_expired(app).await?;
+    deletion::delete_expired(app, time).await?;
     deletion::end_early_renditions(app).await?;
     let now = app.now();
     for (key, trash) in app.store.list::<TrashRecord>("trash/", ROUND_MAX).await? {
-        if trash.value.not_before <= now && !app.shutdown.is_cancelled() {
+        let wait = trash.value.not_before.duration_since(now);
+        if (!wait.is_positive() || wait > TRASH_WAIT_MAX) && !app.shutdown.is_cancelled() {
             delete_trash(app, key, trash).await;
         }
     }

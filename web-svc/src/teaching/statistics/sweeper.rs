@@ -113,7 +113,8 @@ impl Sweeper {
             return Ok(Verdict::DeleteWithout(RecordKey::video(id).into()));
         };
         let Ok(Deflated::<Counters>(before)) = serde_json::from_value(value) else { return Ok(Verdict::Keep) };
-        let after = before.clone().up_to_date(video.value.file_id(), today(self.app.now()));
+        let confirmed = self.app.confirmed_time().await?.date;
+        let after = before.clone().up_to_date(video.value.file_id(), today(confirmed));
         Ok(if after == before { Verdict::Keep } else { rewrite(&Deflated(after)) })
     }
 

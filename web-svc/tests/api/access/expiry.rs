@@ -43,7 +43,9 @@ async fn trash_and_unused_sessions_last_thirty_days() {
     web.pass_hours(2);
     assert_eq!(viewer.get("/api/v1/sessions").await.0, 401);
 
-    web.pass_hours(30 * 24 - 1);
+    web.pass_hours(6);
+    web.round(triton_testkit::Work::Janitor).await;
+    web.pass_hours(30 * 24 - 7);
     web.tidy_until(async || web.node().info().await.unwrap().blobs == 0).await;
     anonymous.sign_in("owner").await.send(Method::POST, &format!("{video}/restore"), json!({}), 404).await;
 }

@@ -10,7 +10,7 @@ use triton_metadata::{
     journal::{Change, Expect, Journal as _, SqliteJournal},
     store::{Durability, Store},
 };
-use triton_records::{RecordKey, VideoRecord};
+use triton_records::{RecordKey, RunningTime, VideoRecord};
 use triton_testkit::WebService;
 
 use super::edited_video::{EditedVideo, numbered_clip};
@@ -147,10 +147,13 @@ async fn cancelled_and_expired_files_are_deleted() {
     let mut former = record.former_files.clone();
     former[0].replaced_at = Timestamp::now() - SignedDuration::from_hours(31 * 24);
     record = triton_testkit::patched(&record, json!({"former_files": former}));
-    SqliteJournal::new(store)
-        .commit(Change::new().put_imported(RecordKey::video(id), Expect::Anything, &record).unwrap())
-        .await
-        .unwrap();
+    // The site has been running for days, in which nobody has changed the video.
+    let (mut running, days) = (RunningTime::default(), SignedDuration::from_hours(72));
+    running.advance(SignedDuration::ZERO, Timestamp::now() - days, u64::MAX);
+    running.advance(days, Timestamp::now(), u64::MAX);
+    let change = Change::new().put(RecordKey::running_time(), Expect::Anything, &running).unwrap();
+    let change = change.put_imported(RecordKey::video(id), Expect::Anything, &record).unwrap();
+    SqliteJournal::new(store).commit(change).await.unwrap();
     web.restart().await;
     web.tidy_until(async || web.node().head(&VideoRecord::original_part(id, 0)).await.is_err()).await;
     let video = EditedVideo { owner: video.owner.at(&web.origin), ..video };

@@ -83,7 +83,6 @@ pub fn step(record: &UploadRecord, unchanged_for: Duration, now: Timestamp) -> O
         UploadState::Open if recording::is_running(record) => {
             (unchanged_for >= recording::ABANDONED_AFTER).then_some(Step::FinishRecording)
         }
-        // Expiry takes hours, so differences between wall clocks do not matter.
         UploadState::Open if record.has_expired(now) => Some(Step::End),
         UploadState::Open if is_unattended && can_finish => Some(Step::Finish),
         UploadState::Open => None,
@@ -93,13 +92,15 @@ pub fn step(record: &UploadRecord, unchanged_for: Duration, now: Timestamp) -> O
     }
 }
 
-/// Runs the steps that are due.
-pub async fn sweep(app: &App, last_changes: &mut LastChanges) -> Result<(), StoreError> {
+/// Runs the steps that are due on this confirmed date.
+pub async fn sweep(app: &App, last_changes: &mut LastChanges, confirmed: Timestamp) -> Result<(), StoreError> {
     let uploads = app.store.list::<UploadRecord>("upload/", UPLOADS_PER_ROUND_MAX).await?;
     let uploads: Vec<_> = uploads.into_iter().map(|(_, upload)| upload).collect();
-    let (unchanged, now) = (last_changes.update(&uploads, app.clock().instant()), app.now());
+    let unchanged = last_changes.update(&uploads, app.clock().instant());
     let due = uploads.into_iter().zip(unchanged).filter_map(|(upload, unchanged_for)| {
-        let step = step(&upload.value, unchanged_for, now)?;
+        // Only an open upload has bytes to lose.
+        let date = if upload.value.state == UploadState::Open { confirmed } else { app.now() };
+        let step = step(&upload.value, unchanged_for, date)?;
         Some((step, upload))
     });
     for (step, upload) in due.take(STEPS_MAX) {

@@ -2,14 +2,14 @@
 //!
 //! A deleted video keeps its record, with `deleted_at`, while it can be restored. No worker leases its jobs.
 
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 use triton_api::ProblemType;
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Expect, Revision, decide},
     store::{StoreError, Stored},
 };
-use triton_records::{Event, Media, RecordKey, VideoRecord};
+use triton_records::{ConfirmedTime, Event, Media, RecordKey, VideoRecord};
 
 use super::{apply_to, commit::trash, edit, generation::delete_jobs};
 use crate::{
@@ -71,12 +71,12 @@ pub(crate) async fn delete_permanently(
 }
 
 /// Permanently deletes videos that can no longer be restored.
-pub(crate) async fn delete_expired(app: &App) -> Result<(), StoreError> {
-    let before = app.now() - RESTORABLE_FOR;
-    for id in app.store.videos_deleted_before(before, EXPIRED_ROUND_MAX).await? {
+pub(crate) async fn delete_expired(app: &App, time: ConfirmedTime) -> Result<(), StoreError> {
+    let before = time.date - RESTORABLE_FOR;
+    for id in app.store.videos_deleted_before(before, time.settled_revision, EXPIRED_ROUND_MAX).await? {
         // Somebody may restore the video at the last moment.
         let check = |video: &Stored<VideoRecord>| match video.value.deleted_at {
-            Some(deleted_at) if deleted_at < before => Ok(()),
+            Some(deleted_at) if deleted_at < before && video.revision.get() <= time.settled_revision => Ok(()),
             _ => Err(ApiError::not_found("The video was restored.")),
         };
         if let Err(error) = delete_permanently(app, &Permit::of_janitor(id), check).await {
@@ -105,8 +105,15 @@ pub(crate) async fn end_early_renditions(app: &App) -> Result<(), StoreError> {
 /// Deletes the former files that can no longer be brought back. Its commits also write missing notes, as after an upgrade. This is
 /// slow in a large library.
 pub(crate) async fn tidy_edited_videos(app: &App) -> Result<(), StoreError> {
+    let time = app.confirmed_time().await?;
     for id in app.store.edited_videos().await?.into_iter().take_while(|_| !app.shutdown.is_cancelled()) {
-        if let Err(error) = apply_to::<ApiError>(app, id, Event::FormerFilesExpired(app.now() - RESTORABLE_FOR)).await {
+        let tidied = edit(app, id, async |Stored { mut value, revision }| {
+            let is_settled = revision.get() <= time.settled_revision;
+            let before = if is_settled { time.date - RESTORABLE_FOR } else { Timestamp::MIN };
+            value.apply(Event::FormerFilesExpired(before), app.now())?;
+            Ok::<_, ApiError>(value)
+        });
+        if let Err(error) = tidied.await {
             tracing::warn!(video.id = %id, ?error, "cannot tidy an edited video; a later round tries again");
         }
     }
