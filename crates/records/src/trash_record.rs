@@ -139,6 +139,11 @@ impl TrashRecord {
             .chain(self.slides.clone().map(BlobSet::Slides))
     }
 
+    /// The keys of a generation without its media segments. Some of them exist once any of its jobs has finished.
+    pub fn first_keys(self) -> Vec<BlobKey> {
+        Self { segments: 0, is_edited: true, ..self }.keys().collect()
+    }
+
     /// Every key that may exist.
     pub fn keys(&self) -> impl Iterator<Item = BlobKey> + '_ {
         let parts = (0..self.parts).map(|part| VideoRecord::original_part(self.video_id, part));

@@ -166,11 +166,24 @@ impl Ring {
     /// The length of a blob that was written recently. `None` if no write of it can have been acknowledged. Unlike
     /// [`Self::head`], this also answers while a minority of the replicas, or one machine, is away.
     pub async fn written_bytes(&self, key: &BlobKey) -> Result<Option<u64>, RingError> {
-        let head = match &self.0 {
+        let head = self.head_of_acknowledged(key).await;
+        head.map(|head| Some(head.total_bytes)).or_else(|error| if error.is_absent() { Ok(None) } else { Err(error) })
+    }
+
+    /// Returns true if the key has a blob or a tombstone. It answers whenever [`Self::written_bytes`] does.
+    pub async fn is_taken(&self, key: &BlobKey) -> Result<bool, RingError> {
+        match self.head_of_acknowledged(key).await {
+            Ok(_) | Err(RingError::Deleted { .. }) => Ok(true),
+            Err(RingError::NotFound { .. }) => Ok(false),
+            Err(error) => Err(error),
+        }
+    }
+
+    async fn head_of_acknowledged(&self, key: &BlobKey) -> Result<BlobHead, RingError> {
+        match &self.0 {
             Backend::Nodes(nodes) => nodes.head_of_acknowledged(key).await,
             Backend::Bucket(bucket) => Box::pin(bucket.head_blob(key)).await,
-        };
-        head.map(|head| Some(head.total_bytes)).or_else(|error| if error.is_absent() { Ok(None) } else { Err(error) })
+        }
     }
 
     /// Deletes a blob permanently: its key is never used again. Deleting an absent blob is not an error.

@@ -42,13 +42,15 @@ pub struct Etcd {
     members: Vec<Member>,
     gateway: EtcdGateway,
     certificates: Option<EtcdCertificates>,
-    _temporary: TempDir,
+    temporary: TempDir,
 }
 
 #[derive(Debug)]
 struct Member {
     process: Process,
+    name: String,
     client: SocketAddr,
+    peer_url: String,
     proxy: Option<Proxy>,
 }
 
@@ -89,7 +91,8 @@ impl PlannedMember {
         if !options.fsync {
             program = program.arg("--unsafe-no-fsync");
         }
-        Member { process: program.start(), client: self.client, proxy: self.proxy }
+        let peer_url = self.peer_url();
+        Member { process: program.start(), name: self.name, client: self.client, peer_url, proxy: self.proxy }
     }
 }
 
@@ -118,7 +121,7 @@ impl Etcd {
         let cluster: Vec<_> = planned.iter().map(|member| format!("{}={}", member.name, member.peer_url())).collect();
         let cluster = cluster.join(",");
         let members = planned.into_iter().map(|member| member.start(&temporary, &cluster, &options)).collect();
-        let etcd = Self { members, gateway, certificates, _temporary: temporary };
+        let etcd = Self { members, gateway, certificates, temporary };
         etcd.wait_ready(START_DEADLINE).await;
         etcd
     }
@@ -198,6 +201,41 @@ impl Etcd {
         let processes = self.members.iter_mut().map(|member| &mut member.process);
         processes.filter(|process| !process.is_running()).for_each(Process::restart);
         self.wait_ready(START_DEADLINE).await;
+    }
+
+    /// Saves the snapshot for [`Self::restore_snapshot`].
+    pub fn save_snapshot(&self) {
+        let endpoint = self.members[0].client.to_string();
+        self.etcdctl(&["--endpoints", &endpoint, "snapshot", "save", &self.path("snapshot")]);
+    }
+
+    /// Replaces the data of all members by the snapshot, and starts them again.
+    pub async fn restore_snapshot(&mut self) {
+        self.stop_all();
+        let cluster: Vec<_> =
+            self.members.iter().map(|member| format!("{}={}", member.name, member.peer_url)).collect();
+        for Member { name, peer_url, .. } in &self.members {
+            std::fs::remove_dir_all(self.path(name)).unwrap();
+            self.etcdctl(&[
+                "snapshot",
+                "restore",
+                &self.path("snapshot"),
+                &format!("--name={name}"),
+                &format!("--data-dir={}", self.path(name)),
+                &format!("--initial-cluster={}", cluster.join(",")),
+                &format!("--initial-advertise-peer-urls={peer_url}"),
+            ]);
+        }
+        self.restart_all().await;
+    }
+
+    fn path(&self, name: &str) -> String {
+        self.temporary.path().join(name).display().to_string()
+    }
+
+    fn etcdctl(&self, arguments: &[&str]) {
+        let (status, output) = Program::at("etcdctl", self.path("etcdctl.log")).args(arguments).run(START_DEADLINE);
+        assert!(status.success(), "{output}");
     }
 
     /// Waits until every member accepts writes.

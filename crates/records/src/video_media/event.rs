@@ -26,6 +26,8 @@ pub enum Event<'a> {
     Broadcast(BroadcastEvent),
     /// The plan and the jobs of this generation are written.
     Planned(Generation),
+    /// The storage has blobs with this number, so the record is older than they are.
+    GenerationTaken(Generation),
     /// A worker has begun a job of this generation.
     Leased(Generation),
     /// The beginning of a generation can play.
@@ -127,6 +129,10 @@ impl Media {
             }
             Event::Broadcast(event) => self.after_broadcast_event(event, now)?,
             Event::Planned(generation) => self.plan(generation)?,
+            Event::GenerationTaken(generation) => {
+                require(self.awaits_plan(generation), LATE)?;
+                self.skip_used_generations(now);
+            }
             Event::Leased(generation) => self.lease(generation),
             Event::Grown(published) => {
                 require(self.may_grow(published.generation), LATE)?;

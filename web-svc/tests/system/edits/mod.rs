@@ -5,5 +5,6 @@ mod behind_cache;
 mod edited_video;
 mod exact_cuts;
 mod hidden_parts;
+mod older_metadata;
 mod replaced_files;
 mod sound_choice;

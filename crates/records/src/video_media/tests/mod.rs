@@ -17,7 +17,7 @@ use self::world::World;
 use super::Event;
 
 const STEPS: usize = 40;
-const KINDS_OF_EVENTS: usize = 37;
+const KINDS_OF_EVENTS: usize = 38;
 
 /// A new kind of event gets the next number here. The test then fails until a step commits it.
 fn kind(event: &Event<'_>) -> usize {
@@ -59,6 +59,7 @@ fn kind(event: &Event<'_>) -> usize {
         Event::SoundChosen { .. } => 34,
         Event::VersionCaptioned(..) => 35,
         Event::VersionDescribed(..) => 36,
+        Event::GenerationTaken(..) => 37,
     }
 }
 

@@ -216,6 +216,9 @@ impl World {
     }
 
     fn fail_or_retry(&mut self) {
+        if self.rng.random_ratio(1, 8) {
+            return self.report(Outcome::Plain(Event::GenerationTaken(self.video.next_generation())));
+        }
         let failure = Event::Failed(self.video.generation, FailureCause::Server, "It broke.".to_owned());
         // A new plan during the work is the one after a failed passthrough.
         let event = if self.video.state == VideoState::Failed { Event::Retried } else { failure };

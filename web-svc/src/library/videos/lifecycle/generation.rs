@@ -1,5 +1,6 @@
 //! The generations of a video: each one is a plan and the jobs that encode it.
 
+use futures_util::future::try_join_all;
 use jiff::Timestamp;
 use triton_api::{
     Generation, ProblemType, Refusal, VideoId,
@@ -12,9 +13,10 @@ use triton_metadata::{
     store::{JobRow, Stored},
 };
 use triton_records::{
-    BlobSet, Event, JobKind, JobRecord, Line, Media, QueuePlace, RecordKey, TimelineRecord, VideoRecord, Work,
-    is_awaited_by_viewer,
+    BlobSet, Event, JobKind, JobRecord, Line, Media, QueuePlace, RecordKey, TimelineRecord, TrashRecord, VideoRecord,
+    Work, is_awaited_by_viewer,
 };
+use triton_ring::RingError;
 
 use super::{CommitError, cuts, edit, timelines};
 use crate::app::App;
@@ -61,6 +63,7 @@ pub(crate) async fn begin<E: CommitError>(
     is_bulk: bool,
     complete: impl Fn(&mut VideoRecord) -> Result<(), Refusal>,
 ) -> Result<VideoRecord, E> {
+    let before = &Box::pin(with_unused_number::<E>(app, before, plan)).await?;
     let (id, next) = (before.id, before.next_generation());
     let conflict = || JournalError::Conflict { key: RecordKey::video(id).into() };
     let place = app.store.queue_place(before, Line::of(plan, is_bulk)).await?;
@@ -78,6 +81,29 @@ pub(crate) async fn begin<E: CommitError>(
         return Err(conflict().into());
     }
     queued.inspect(|_| tracing::info!(video.id = %id, generation = next.get(), "queued a video"))
+}
+
+/// Restored metadata may not know a number that was used since. Its jobs would adopt the segments of other cuts.
+async fn with_unused_number<E: CommitError>(app: &App, video: &VideoRecord, plan: &Plan) -> Result<VideoRecord, E> {
+    let next = video.next_generation();
+    // The first generation is always the whole first file.
+    if next <= Generation::new(1) || !is_taken(app, video.id, next, plan).await? {
+        return Ok(video.clone());
+    }
+    let skipped = edit(app, video.id, |Stored { mut value, .. }| {
+        let conflict = JournalError::Conflict { key: RecordKey::video(video.id).into() };
+        let applied = value.apply(Event::GenerationTaken(next), app.now());
+        std::future::ready(applied.map(|()| value).map_err(|_| E::from(conflict)))
+    });
+    let skipped = skipped.await?;
+    tracing::warn!(video.id = %video.id, "the storage is newer than the metadata; run `web-svc recover`");
+    Ok(skipped)
+}
+
+async fn is_taken(app: &App, id: VideoId, generation: Generation, plan: &Plan) -> Result<bool, RingError> {
+    let keys = TrashRecord::of_plan(id, generation, plan, app.now()).first_keys();
+    let answers = try_join_all(keys.iter().map(|key| app.ring.is_taken(key))).await?;
+    Ok(answers.contains(&true))
 }
 
 /// Adds the early renditions if viewers get the next generation while it is encoded.
