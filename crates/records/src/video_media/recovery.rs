@@ -8,12 +8,14 @@ use std::{
 use jiff::Timestamp;
 use serde::de::DeserializeOwned;
 use triton_api::{
-    BlobHash, BlobKey, Refusal, VideoId,
+    BlobHash, BlobKey, Generation, Refusal, VideoId,
     rest::{storage::InventoryEntry, video::VideoState},
 };
 
 use super::{event::require, former_file::applied};
-use crate::{BlobSet, BroadcastRecord, CaptionRecord, CompleteCaption, Media, PART_BYTES, SourceNote, VideoRecord};
+use crate::{
+    BlobSet, BroadcastRecord, CaptionRecord, CompleteCaption, Media, Original, PART_BYTES, SourceNote, VideoRecord,
+};
 
 /// The content of the storage, by the ids in its keys. A replacement has an id of its own.
 pub type FoundVideos = HashMap<VideoId, FoundFiles>;
@@ -87,6 +89,17 @@ impl FoundFiles {
         !self.deleted.contains(&BlobSet::Original(id)) && (self.original_bytes() > 0 || has_rendition)
     }
 
+    fn latest_generation(&self) -> Option<Generation> {
+        self.live.keys().chain(&self.deleted).filter_map(BlobSet::generation).max()
+    }
+
+    /// Returns true if this generation exists, and all later ones are cuts of its file. Then nothing has dropped it.
+    fn has_only_cuts_of(&self, uncut: Generation, file: &Original) -> bool {
+        let is_cut = |note: SourceNote| !note.keep.is_empty() && note.original.upload == file.upload;
+        let mut later = self.live.keys().filter(|set| set.generation() > Some(uncut));
+        self.live.contains_key(&BlobSet::Generation(uncut)) && later.all(|set| self.read(set).is_some_and(is_cut))
+    }
+
     fn read<T: DeserializeOwned>(&self, set: &BlobSet) -> Option<T> {
         serde_json::from_slice(self.notes.get(set)?.as_ref()?).ok()
     }
@@ -108,6 +121,21 @@ impl Media {
         Ok(())
     }
 
+    /// Returns true if the storage proves that the video has changed since this record.
+    pub fn is_older_than(&self, all: &FoundVideos) -> bool {
+        let is_deleted = |set: &BlobSet| {
+            let id = match set {
+                BlobSet::Original(file) => *file,
+                BlobSet::Generation(_) => self.id,
+                _ => return false,
+            };
+            all.get(&id).is_some_and(|found| found.deleted.contains(set))
+        };
+        let latest = all.get(&self.id).and_then(FoundFiles::latest_generation);
+        let has_changed = latest >= Some(self.next_generation()) || self.blobs().iter().any(is_deleted);
+        has_changed && self.check_has_original().is_ok()
+    }
+
     pub(super) fn recover(&mut self, all: &FoundVideos, now: Timestamp) -> Result<(), Refusal> {
         let (before, nothing) = (self.clone(), FoundFiles::default());
         let found = all.get(&self.id).unwrap_or(&nothing);
@@ -121,7 +149,7 @@ impl Media {
             self.recover_joined(now);
             self.original.len_bytes = found.original_bytes();
         }
-        let latest = found.live.keys().chain(&found.deleted).filter_map(BlobSet::generation).max();
+        let latest = found.latest_generation();
         let is_settled =
             matches!(self.state, VideoState::Ready | VideoState::Failed) && latest < Some(self.next_generation());
         let exists = |set: &BlobSet| match set {
@@ -155,6 +183,7 @@ impl Media {
             self.former_files.pop();
             is_doubtful = true;
         }
+        self.keep_uncut(&before, found);
         self.needs_review |= is_doubtful;
         let placed = if is_doubtful { BTreeSet::new() } else { self.blobs() };
         let unplaced = found.live.keys().filter(|set| set.is_irreplaceable() && !placed.contains(set));
@@ -176,6 +205,16 @@ impl Media {
             let aside = std::mem::take(&mut self.set_aside);
             self.set_aside = &aside - &self.blobs().iter().filter_map(|set| set.key(self.id)).collect();
             self.restart_time_in_trash(now);
+        }
+    }
+
+    /// Spares a video that was only cut since `before` the encoding of its whole file.
+    fn keep_uncut(&mut self, before: &Self, found: &FoundFiles) {
+        let Ok(uncut) = before.uncut() else { return };
+        let is_valid = self.file_id() == before.file_id() && found.has_only_cuts_of(uncut.generation, &self.original);
+        let is_needed = self.uncut().is_err() && found.latest_generation() > Some(uncut.generation);
+        if let Some(cuts) = self.cuts.as_mut().filter(|_| is_valid && is_needed) {
+            cuts.uncut = Some(uncut.clone());
         }
     }
 

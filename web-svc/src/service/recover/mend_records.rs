@@ -17,7 +17,7 @@ use triton_cluster::in_s3::{
 };
 use triton_metadata::{
     journal::{CHANGE_OPS_MAX, Change, Expect, Journal},
-    store::Store,
+    store::{Store, Stored},
 };
 use triton_records::{BlobSet, Event, FoundVideos, RecordKey, TrashRecord, VideoRecord, WorkKind};
 use uuid::Uuid;
@@ -39,7 +39,7 @@ pub(super) struct Records<'a> {
 }
 
 impl Records<'_> {
-    /// Current records only gain videos, because other processes may be using them. Those of a copy are corrected, too.
+    /// Other processes may be using current records, so only those change that the storage proves to be old.
     pub(super) async fn mend(&self, inventory: Inventory, mut report: Report) -> Result<Report, RecoverError> {
         let is_outdated = report.origin != Origin::Current;
         if !is_outdated && self.store.unfinished(WorkKind::Restore).await?.is_some() {
@@ -63,13 +63,17 @@ impl Records<'_> {
             known.iter().filter_map(|(key, _)| key.video_id()).chain(found.keys().copied()).collect();
         let mut claimed = HashSet::new();
         for id in ids {
-            match self.store.video(id).await?.map(|video| video.value) {
+            match self.store.video(id).await? {
                 Some(_) if claimed.contains(&id) && is_outdated => {
                     self.delete_all(RecordKey::video(id).as_str()).await?;
                 }
-                Some(video) if is_outdated => self.correct(&video, &found, &mut report).await?,
+                Some(video) if is_outdated => self.correct(id, Some(video), &found, &mut report).await?,
+                Some(video) if video.value.is_older_than(&found) => {
+                    self.correct(id, Some(video), &found, &mut report).await?;
+                    report.corrected += 1;
+                }
                 None if !claimed.contains(&id) && !self.is_accounted_for(id).await? => {
-                    self.correct(&unknown_video(id, self.store.now()), &found, &mut report).await?;
+                    self.correct(id, None, &found, &mut report).await?;
                 }
                 _ => {}
             }
@@ -123,11 +127,14 @@ impl Records<'_> {
     /// Applies to an old record what has happened to its files since. An unfinished upload becomes a private video.
     async fn correct(
         &self,
-        before: &VideoRecord,
+        id: VideoId,
+        stored: Option<Stored<VideoRecord>>,
         found: &FoundVideos,
         report: &mut Report,
     ) -> Result<(), RecoverError> {
-        let (id, mut video, is_new) = (before.id, before.clone(), before.state == VideoState::Uploading);
+        let before = stored.as_ref().map_or_else(|| unknown_video(id, self.store.now()), |one| one.value.clone());
+        let mut video = before.clone();
+        let is_new = before.state == VideoState::Uploading;
         report.incomplete.extend(found.get(&id).filter(|files| is_new && files.has_gap(id)).map(|_| id));
         if video.apply(Event::Recovered(found), self.store.now()).is_err() {
             // It was deleted after the copy, or nothing of it has arrived. Tombstones expire, so there may be no trace.
@@ -142,14 +149,14 @@ impl Records<'_> {
             video.access.epoch = video.access.epoch.saturating_add(LOST_EPOCHS_MAX);
             report.withheld.push((id, video.title.clone()));
         }
-        let mut change = match self.store.video(id).await? {
+        let mut change = match stored {
             Some(stored) => Change::new().put_video(self.store, &stored, &mut video).await?,
             None => Change::new().create_video(&video)?,
         };
         report.in_trash += u64::from(video.deleted_at.is_some());
-        if video != *before {
+        if video != before {
             self.forget_generations(id, &video.blobs()).await?;
-            for job in video.new_jobs(before, self.store.now()) {
+            for job in video.new_jobs(&before, self.store.now()) {
                 change = change.put(job.key(), Expect::Anything, &job)?;
             }
             self.journal.commit(change).await?;

@@ -131,5 +131,5 @@ async fn mend(
     origin: Origin,
 ) -> Result<Report, RecoverError> {
     let records = mend_records::Records { store, journal };
-    records.mend(inventory, Report { origin, ..Report::default() }).await
+    Box::pin(records.mend(inventory, Report { origin, ..Report::default() })).await
 }

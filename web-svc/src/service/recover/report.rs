@@ -22,6 +22,8 @@ pub(super) struct Report {
     pub(super) origin: Origin,
     /// The number of originals that became private videos.
     pub(super) adopted: u64,
+    /// The number of current records that were older than their files.
+    pub(super) corrected: u64,
     /// The number of videos that the copy has in the trash.
     pub(super) in_trash: u64,
     /// Videos whose original lacks a part.
@@ -60,6 +62,9 @@ impl fmt::Display for Report {
             0 => writeln!(f, "No original needed a new video.")?,
             1 => writeln!(f, "1 original became a private video, which administrators can watch and share.")?,
             many => writeln!(f, "{many} originals became private videos, which administrators can watch and share.")?,
+        }
+        if self.corrected > 0 {
+            writeln!(f, "Videos that got back a later cut, file or deletion: {}.", self.corrected)?;
         }
         if self.in_trash > 0 {
             writeln!(f, "Videos in the trash: {}. Within 30 days, take out those that should stay.", self.in_trash)?;
