@@ -63,7 +63,9 @@ impl RecordKind {
             // A process reports the owners of its running broadcasts, which are videos, too.
             UserName | Identity | WrongPasswords | Worker | YearEnd | Notice | Outbox | Lti => PersonalData::Internal,
             Plan | Track | Renditions | Job | Trash | Link | Entries | Instructions | Group | Statistics
-            | Signature | Access | Site | Cluster | BackupFile | Webhook | Launch | Unknown => PersonalData::None,
+            | Signature | Access | Site | Cluster | BackupFile | BackupTask | Webhook | Launch | Unknown => {
+                PersonalData::None
+            }
         }
     }
 

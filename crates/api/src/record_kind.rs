@@ -86,6 +86,8 @@ pub enum RecordKind {
     Worker,
     /// A file of a backup. Only backups contain such records.
     BackupFile,
+    /// The mark of work that was unfinished during a backup. Only backups contain such records.
+    BackupTask,
     /// A kind that only a newer version knows.
     Unknown,
 }
@@ -189,6 +191,7 @@ impl RecordKind {
         Cluster        = "cluster",         Never,         No,       false,    0;
         Worker         = "worker",          Never,         No,       true,     0;
         BackupFile     = "backup-file",     Never,         First,    false,    0;
+        BackupTask     = "backup-task",     Never,         First,    false,    0;
     }
 
     /// The beginning of the keys, without the slash. It never changes.

@@ -99,7 +99,8 @@ impl References {
             | Kind::Instructions
             | Kind::Saved
             | Kind::Stream
-            | Kind::BackupFile => {}
+            | Kind::BackupFile
+            | Kind::BackupTask => {}
         }
     }
 

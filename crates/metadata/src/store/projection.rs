@@ -52,7 +52,7 @@ impl Listed {
             Plan | Track | Renditions | History | Upload | Trash | Link | Entries | Instructions | Saved | UserName
             | Identity | Group | Position | Invitation | Token | Session | Signature | WrongPasswords | Activity
             | Statistics | Attendance | Stream | YearEnd | Webhook | Lti | Launch | Grade | Access | Site | Cluster
-            | Worker | BackupFile | Unknown => None,
+            | Worker | BackupFile | BackupTask | Unknown => None,
         }
     }
 }

@@ -17,7 +17,7 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::journal::{Change, Expect};
-use triton_records::{BlobSet, Event, RecordKey, RestoreRecord, VideoRecord};
+use triton_records::{BlobSet, Event, RecordKey, RestoreRecord, Task, TaskRecord, VideoRecord, WorkMark};
 
 use crate::{
     app::App,
@@ -28,7 +28,7 @@ use crate::{
 
 /// Records that exist stay as they are, so an interrupted restore can be repeated.
 pub(super) async fn restore(app: &App, spool: &mut Spool, restore: RestoreRecord) -> Result<Restored, ApiError> {
-    let files = check(app, spool).await?;
+    let (files, marks) = check(app, spool).await?;
     let mut restored = Restored::default();
     for admits_people in [false, true] {
         let (mut records, mut batch) = (spool.records().await?, Batch::default());
@@ -46,6 +46,13 @@ pub(super) async fn restore(app: &App, spool: &mut Spool, restore: RestoreRecord
         }
         write(app, &mut batch).await?;
     }
+    // Work continues only when all of its people and videos are here.
+    for mark in marks {
+        if is_needed(app, &mark).await? {
+            let key = RecordKey::from_stored(mark.key);
+            app.journal.commit(Change::new().put_imported(key, Expect::Absent, &mark.value)?).await?;
+        }
+    }
     deletion_day::hold_passed(&app.store, &*app.journal).await?;
     // This is one change, because the user of a laptop loses the right to restore with it.
     let end = app.accounts.protection().await?.unwrap_or_default();
@@ -55,8 +62,9 @@ pub(super) async fn restore(app: &App, spool: &mut Spool, restore: RestoreRecord
     Ok(restored)
 }
 
-/// Checks every record before the first one is written.
-async fn check(app: &App, spool: &mut Spool) -> Result<RestoredFiles, ImportError> {
+/// Checks every record before the first one is written. Also returns the marks of unfinished work.
+async fn check(app: &App, spool: &mut Spool) -> Result<(RestoredFiles, Vec<MetadataRecord>), ImportError> {
+    let mut marks = Vec::new();
     let (mut files, mut records) = (RestoredFiles::default(), spool.records().await?);
     while let Some(record) = records.next().await? {
         let key = RecordKey::from_stored(record.key.clone());
@@ -68,8 +76,31 @@ async fn check(app: &App, spool: &mut Spool) -> Result<RestoredFiles, ImportErro
             let BackupFile { video_id, first, .. } = read(&record)?;
             files.0.entry(video_id).or_default().extend(BlobSet::of(&first).map(|(_, set)| set));
         }
+        if key.kind() == RecordKind::BackupTask {
+            let key = key_of_mark(&record)?;
+            marks.extend(key.map(|key| MetadataRecord { key: key.to_string(), value: record.value }));
+        }
     }
-    Ok(files)
+    Ok((files, marks))
+}
+
+/// The key under which unfinished work continues, or warns the administrators.
+fn key_of_mark(record: &MetadataRecord) -> Result<Option<RecordKey>, ImportError> {
+    let key = record.key.split_once('/').map_or("", |(_, key)| key);
+    if key == RecordKey::metadata_import().as_str() {
+        return read::<WorkMark>(record).map(|_| Some(RecordKey::metadata_import()));
+    }
+    let TaskRecord { task, .. } = read(record)?;
+    Ok(match task {
+        // The record of the run warns. An administrator decides, because its steps disable people.
+        Task::YearEnd => None,
+        // The restore may be meant to undo the removal.
+        Task::Removal { person, .. } => Some(RecordKey::stopped_task(person)),
+        Task::Handover { person, .. } if key.starts_with(RecordKey::STOPPED_TASKS_PREFIX) => {
+            Some(RecordKey::stopped_task(person))
+        }
+        Task::Handover { .. } | Task::Group { .. } => key.rsplit('/').next().map(|id| RecordKey::task(&task, id)),
+    })
 }
 
 /// The blobs of each video that are here.
@@ -110,7 +141,8 @@ impl RestoredFiles {
         let is_here = |(id, number)| self.0.get(&id).is_some_and(|blobs| blobs.contains(&BlobSet::Generation(number)));
         let is_missing =
             is_of_generation && !RecordKey::from_stored(record.key.clone()).generation().is_some_and(is_here);
-        Ok((!is_missing && kind != RecordKind::BackupFile).then_some((record, Vec::new())))
+        let is_of_backup = matches!(kind, RecordKind::BackupFile | RecordKind::BackupTask);
+        Ok((!is_missing && !is_of_backup).then_some((record, Vec::new())))
     }
 }
 

@@ -153,10 +153,15 @@ impl Exporter {
     async fn records(&mut self, snapshot: &mut Snapshot) -> Result<(), ExportAborted> {
         // Within one kind, the records are in the order of their keys.
         let mut kinds = snapshot.kinds().await?;
-        kinds.push(RecordKind::BackupFile.name().to_owned());
+        kinds.extend([RecordKind::BackupFile, RecordKind::BackupTask].map(|kind| kind.name().to_owned()));
         kinds.retain(|kind| self.content.has(RecordKind::of(kind)));
         kinds.sort_by_key(|kind| Order::of(&format!("{kind}/")));
+        kinds.dedup();
         for kind in kinds {
+            if RecordKind::of(&kind) == RecordKind::BackupTask {
+                self.marks(snapshot).await?;
+                continue;
+            }
             if let (RecordKind::BackupFile, Content::Backup(query)) = (RecordKind::of(&kind), self.content) {
                 self.files(snapshot, query).await?;
                 continue;
@@ -167,6 +172,20 @@ impl Exporter {
                     self.write(key, Ok(json)).await?;
                 }
             }
+        }
+        Ok(())
+    }
+
+    /// Lists the marks of unfinished work, in the order of their keys.
+    async fn marks(&mut self, snapshot: &mut Snapshot) -> Result<(), ExportAborted> {
+        let import = snapshot.get::<serde_json::Value>(&RecordKey::metadata_import()).await?;
+        let mut marks = Vec::from_iter(import.map(|mark| (RecordKey::metadata_import(), mark.value)));
+        for prefix in [RecordKey::STOPPED_TASKS_PREFIX, RecordKey::TASKS_PREFIX] {
+            marks.extend(snapshot.list(prefix, "", u32::MAX).await?);
+        }
+        for (key, mark) in marks {
+            let key = RecordKey::from_stored(format!("{}/{key}", RecordKind::BackupTask.name()));
+            self.write(key, serde_json::to_string(&mark)).await?;
         }
         Ok(())
     }

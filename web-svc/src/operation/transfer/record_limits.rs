@@ -117,6 +117,7 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
         | Kind::Cluster
         | Kind::Worker
         | Kind::BackupFile
+        | Kind::BackupTask
         | Kind::Unknown => Ok(()),
     }
 }

@@ -11,6 +11,7 @@ use crate::{
     NO_ENCODING, SETTLE_DEADLINE,
     api::collections::{School, VIDEOS, loans::lend, pending_edits::cut},
     support::{
+        backups::Backups,
         callers::{Caller, People},
         test_app::{TestApp, service_log},
     },
@@ -194,4 +195,31 @@ async fn request_that_repeats_an_interrupted_one_succeeds() {
     admin.send(Method::POST, "/api/v1/groups", json!({"name": "7b"}), 201).await;
     mark(&web, &admin, json!({"kind": "group", "name": "7b", "change": "delete"})).await;
     assert_eq!(admin.status(Method::DELETE, "/api/v1/groups?name=7b").await, 204);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn restore_finishes_a_handover_and_names_a_removal_and_an_import() {
+    let web = TestApp::start(NO_ENCODING).await;
+    let People { admin, owner, .. } = People::of(&web).await;
+    owner.add_collection(json!({"title": "Course"})).await;
+    let [leaver, removed] = [user_id(&admin, "owner").await, user_id(&admin, "viewer").await];
+    mark(&web, &admin, json!({"kind": "handover", "person": leaver, "handover": {"owner": "creator"}})).await;
+    admin.send(Method::PATCH, &format!("/api/v1/users/{removed}"), json!({"disabled": true}), 200).await;
+    mark(&web, &admin, json!({"kind": "removal", "person": removed, "removal": {}})).await;
+    web.put_record(RecordKey::metadata_import(), json!({"v": 1, "began_at": web.now()})).await;
+    let token = json!({"name": "backup", "scopes": ["read", "admin"]});
+    let token = admin.send(Method::POST, "/api/v1/tokens", token, 201).await;
+    let mut backups = Backups::in_directory();
+    backups.variables.push(("TRITON_TOKEN", token["secret"].as_str().unwrap().to_owned()));
+    backups.run(&web, "create", 0);
+    backups.variables.clear();
+
+    let restored = TestApp::start(NO_ENCODING).await;
+    backups.run(&restored, "restore", 0);
+    restored.round(Work::Tasks).await;
+    let admin = Caller::anonymous(&restored.origin).sign_in("admin").await;
+    assert_eq!(admin.json(&format!("/api/v1/users/{leaver}/belongings")).await["collections"], 0);
+    assert_eq!(admin.get(&format!("/api/v1/users/{removed}")).await.0, 200);
+    assert!(admin.json("/api/v1/admin/health").await.to_string().contains("handover-stopped"));
+    assert_eq!(unfinished(&admin).await, ["advice import-unfinished"]);
 }
