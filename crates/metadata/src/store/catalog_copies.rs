@@ -84,14 +84,15 @@ impl CatalogCopies {
         Ok(())
     }
 
-    /// All copies, the newest first.
+    /// All copies, the newest first. A copy from the future was made with a wrong clock, and counts as the oldest.
     pub fn list(&self) -> Result<Vec<CatalogCopy>, StoreError> {
         let entries = match fs::read_dir(&self.dir) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
             entries => entries.map_err(|source| self.error(source))?,
         };
         let mut copies: Vec<CatalogCopy> = entries.filter_map(|entry| CatalogCopy::at(entry.ok()?.path())).collect();
-        copies.sort_by_key(|copy| std::cmp::Reverse(copy.taken_at));
+        let tomorrow = self.clock.now() + DAY;
+        copies.sort_by_key(|copy| (copy.taken_at > tomorrow, std::cmp::Reverse(copy.taken_at)));
         Ok(copies)
     }
 
@@ -244,7 +245,7 @@ mod tests {
         let catalog = dir.path().join("catalog.db");
         let journal = SqliteJournal::new(Store::open(&catalog, Durability::Full).await.unwrap());
         let (copies, start) =
-            (CatalogCopies::beside(&catalog, Clock::default()), Timestamp::from_second(1_800_000_000).unwrap());
+            (CatalogCopies::beside(&catalog, Clock::default()), Timestamp::from_second(1_700_000_000).unwrap());
         for half_days in 0..19 {
             let change = Change::new().put(RecordKey::worker("a"), Expect::Anything, &json!(half_days)).unwrap();
             journal.commit(change).await.unwrap();
@@ -255,6 +256,19 @@ mod tests {
         assert_eq!(times, [9, 8, 7, 6, 5, 4, 3].map(|days| start + DAY * days));
         let newest = Store::open(&kept[0].path, Durability::Full).await.unwrap();
         assert_eq!(newest.get::<Value>(&RecordKey::worker("a")).await.unwrap().unwrap().value, 18);
+    }
+
+    #[tokio::test]
+    async fn copy_from_a_wrong_clock_is_not_the_newest() {
+        let dir = tempfile::tempdir().unwrap();
+        let catalog = dir.path().join("catalog.db");
+        Store::open(&catalog, Durability::Full).await.unwrap().close().await;
+        let copies = CatalogCopies::beside(&catalog, Clock::default());
+        let next_year = Timestamp::now() + DAY * 365;
+        copies.copy_if_due(next_year).await.unwrap();
+        copies.copy_if_due(Timestamp::now()).await.unwrap();
+        let kept = copies.list().unwrap();
+        assert!(kept.len() == 2 && kept[0].taken_at < kept[1].taken_at, "{kept:?}");
     }
 
     #[tokio::test]
