@@ -22,7 +22,7 @@ impl World {
             1..4 => self.select(|node| node.machine == chosen.machine),
             _ => vec![id],
         };
-        match self.random.random_range(0..24) {
+        match self.random.random_range(0..32) {
             0..3 => self.set(&group, Condition::Off),
             3 => self.set(&self.select(|node| node.machine == chosen.machine), Condition::Destroyed),
             4 => self.empty_disk(&chosen),
@@ -31,6 +31,7 @@ impl World {
             8..11 => drop(self.upload()),
             11 => self.change_leader(),
             12..17 => self.random_command(&chosen, &group),
+            17..25 => self.random_mistake(&chosen, &group),
             _ => {
                 let minutes = self.random.random_range(1..=3 * DELAY_MINUTES);
                 let partitions_max = self.random.random_range(0..self.record.current.table.len());
@@ -38,6 +39,7 @@ impl World {
                 self.lead(minutes, partitions_max);
             }
         }
+        self.meet();
     }
 
     fn random_command(&mut self, chosen: &Node, group: &[NodeId]) {
@@ -72,6 +74,9 @@ impl World {
                 node.condition = condition;
                 node.since = self.minute;
             }
+        }
+        if condition == Condition::Destroyed {
+            self.accept_losses();
         }
     }
 
@@ -135,6 +140,7 @@ impl World {
                 is_whole = false;
                 continue;
             }
+            self.acknowledged[usize::from(partition.get())] |= blob;
             for node in copies {
                 self.store(node.id, partition, self.nodes[&node.id].blobs(partition) | blob);
             }

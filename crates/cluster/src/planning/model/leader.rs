@@ -27,9 +27,15 @@ impl World {
     /// Lets time pass, in which at most this many partitions move. Returns true if anything has changed.
     pub(super) fn lead(&mut self, minutes: u32, partitions_max: usize) -> bool {
         self.minute += minutes;
+        self.read();
+        self.meet();
+        let has_replaced = self.replace();
+        if has_replaced {
+            self.meet();
+        }
         let stored = |world: &Self| world.union(world.serving());
         let before = stored(self);
-        let changes = [self.replace(), self.migrate(partitions_max), self.repair()];
+        let changes = [has_replaced, self.migrate(partitions_max), self.repair()];
         assert!(before.iter().zip(stored(self)).all(|(before, after)| before & !after == 0), "the leader lost a blob");
         changes.contains(&true)
     }

@@ -1,20 +1,26 @@
 //! An operator who gives commands, and follows the advice of `doctor`.
 
+use std::{collections::BTreeSet, future::ready};
+
+use futures_util::FutureExt as _;
 use triton_api::{
     NodeId,
-    rest::layout::{LayoutNode, NodeState},
+    rest::layout::{Layout, LayoutNode, NodeState},
 };
 
-use super::world::{Condition, Node, REPLICAS, TERABYTE, World};
+use super::world::{Condition, Node, REPLICAS, TERABYTE, World, bits};
 use crate::{
     changes::{
         change_plan::Start,
+        loss::{lost_partitions, nodes_marked_down},
+        sole_copies::{Listing, Search, searches},
         staged::{StagedLayout, StagedNode},
     },
     planning::{
         disks::Margin,
         outlook::Outlook,
         planner::{self, Purpose},
+        situation::Situation,
         survival::Survival,
     },
 };
@@ -26,24 +32,48 @@ impl World {
     pub(super) fn apply(&mut self, entries: Vec<LayoutNode>, purpose: fn(u8) -> Purpose) -> bool {
         let layout = self.record.write_layout();
         let mut staged = StagedLayout::default();
+        let given_up = entries.iter().filter(|entry| entry.state == NodeState::Down).map(|entry| entry.id);
+        let given_up: Vec<NodeId> = given_up.collect();
         for entry in entries {
             let remove = entry.state != NodeState::Active;
             staged = staged.with(layout, StagedNode::new(entry, remove));
         }
         let situation = self.situation_of(&staged.node_list(layout));
         let Ok(Some(proposal)) = planner::propose(&situation, &staged, purpose(REPLICAS)) else { return false };
-        if proposal.start == Start::Blocked {
+        // The operator accepts a loss only for nodes that are out of service.
+        let accepts_loss = !self.serving().any(|node| given_up.contains(&node.entry.id));
+        if proposal.start == Start::Blocked || (!accepts_loss && self.reports_loss(&situation, &proposal.next)) {
             return false;
+        }
+        for id in given_up {
+            self.node(id).is_given_up = true;
+        }
+        if accepts_loss {
+            self.accept_losses();
         }
         self.story.push(proposal.changes.join(", "));
         if proposal.next.active_nodes().filter(|node| situation.answers(node.id)).count() >= usize::from(REPLICAS) {
             self.check_receivers_answer(&proposal);
         }
-        if planner::missing_bytes(&situation, &proposal, Margin::PAUSE) == 0 {
+        if planner::missing_bytes(&situation, &proposal, Margin::PAUSE) == 0 && !self.has_stale_digests() {
             self.check_fit(&proposal);
         }
         self.begin(proposal);
         true
+    }
+
+    /// The real check for losses, with listings of the simulated disks.
+    fn reports_loss(&self, situation: &Situation, next: &Layout) -> bool {
+        let has_sole_copies = |search: &Search| {
+            let list = |id: NodeId| {
+                let blobs = bits(self.nodes[&id].blobs(search.partition)).collect();
+                ready(Some(Listing { blobs, deleted: BTreeSet::new() }))
+            };
+            !search.run(list).now_or_never().unwrap().is_empty()
+        };
+        let searches = searches(&nodes_marked_down(&self.record, next), &situation.comparison);
+        !lost_partitions(&self.record, next, &situation.comparison).is_empty()
+            || (self.safeguards.lists_before_removal && searches.iter().any(has_sole_copies))
     }
 
     pub(super) fn add_disks(&mut self, machine: usize, zone: &str, sizes_bytes: &[u64]) {

@@ -27,8 +27,18 @@ impl World {
         groups.into_iter().collect()
     }
 
+    pub(super) fn check_blobs(&self) {
+        let is_kept = self.acknowledged.iter().zip(self.kept()).all(|(promised, kept)| promised & !kept == 0);
+        assert!(is_kept, "an acknowledged blob is lost");
+        assert!(self.union(self.serving()).iter().all(|blobs| blobs & self.deleted == 0), "a deleted blob is back");
+    }
+
     /// No failure that the verdict allows takes the last copy of an acknowledged blob.
     pub(super) fn check_survival(&self) {
+        // The verdict learns of lost files from the next read or scrub.
+        if self.has_stale_digests() {
+            return;
+        }
         let (Survival::Heals(unit)
         | Survival::NoSpare(unit)
         | Survival::NoRoom(unit, ..)

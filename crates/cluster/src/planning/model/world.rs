@@ -11,6 +11,7 @@ use triton_api::{
     },
 };
 
+use super::deletes::Memory;
 use crate::{
     migration::MigrationRecord,
     nodes::{machines, replacement::Replacements},
@@ -26,6 +27,21 @@ pub(super) const UPLOAD_BYTES: u64 = 1 << 27;
 
 /// One bit for each blob of a partition.
 pub(super) type Blobs = u64;
+
+pub(super) fn bits(blobs: Blobs) -> impl Iterator<Item = Blobs> {
+    (0..Blobs::BITS).map(|position| 1 << position).filter(move |blob| blobs & blob != 0)
+}
+
+/// Tests turn these off to prove that the model notices.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Safeguards {
+    pub(super) lists_before_removal: bool,
+    pub(super) checks_age: bool,
+}
+
+impl Safeguards {
+    pub(super) const ALL: Self = Self { lists_before_removal: true, checks_age: true };
+}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Condition {
@@ -45,6 +61,12 @@ pub(super) struct Node {
     /// The minute since which the leader has seen this condition.
     pub(super) since: u32,
     pub(super) content: BTreeMap<PartitionId, Blobs>,
+    /// The blobs that only its digests still have.
+    pub(super) lost_files: BTreeMap<PartitionId, Blobs>,
+    /// True after a forced removal.
+    pub(super) is_given_up: bool,
+    pub(super) memory: Memory,
+    pub(super) snapshot: Option<Box<Node>>,
 }
 
 impl Node {
@@ -59,6 +81,10 @@ impl Node {
             condition: Condition::Up,
             since: 0,
             content: BTreeMap::new(),
+            lost_files: BTreeMap::new(),
+            is_given_up: false,
+            memory: Memory::default(),
+            snapshot: None,
         }
     }
 
@@ -96,18 +122,24 @@ impl Node {
 pub(super) struct World {
     pub(super) random: StdRng,
     pub(super) story: Vec<String>,
+    pub(super) safeguards: Safeguards,
     pub(super) minute: u32,
+    pub(super) day: u32,
     pub(super) nodes: BTreeMap<NodeId, Node>,
     pub(super) record: LayoutRecord,
     pub(super) migration: Option<MigrationRecord>,
     pub(super) past: Replacements,
     /// The number of blobs that each partition has had.
     pub(super) uploads: u32,
+    /// The blobs of each partition that a writer was promised, and that no disaster has destroyed.
+    pub(super) acknowledged: Vec<Blobs>,
+    /// The blobs that must not come back.
+    pub(super) deleted: Blobs,
     first_blob_bytes: Vec<u64>,
 }
 
 impl World {
-    pub(super) fn new(seed: u64) -> Self {
+    pub(super) fn new(seed: u64, safeguards: Safeguards) -> Self {
         let mut random = StdRng::seed_from_u64(seed);
         let nodes = random_nodes(&mut random);
         let mut entries: Vec<LayoutNode> = nodes.values().map(|node| node.entry.clone()).collect();
@@ -134,20 +166,30 @@ impl World {
         let mut world = Self {
             random,
             story,
+            safeguards,
             minute: 0,
+            day: 0,
             nodes,
             record,
             migration: None,
             past: Replacements::default(),
-            uploads: 1,
+            uploads: 2,
+            acknowledged: vec![0b11; partitions.into()],
+            deleted: 0,
             first_blob_bytes,
         };
         for partition in layout.partitions() {
             for replica in layout.replicas_of(partition) {
-                world.store(replica.id, partition, 1);
+                world.store(replica.id, partition, 0b11);
             }
         }
+        world.meet();
+        world.select(|_| true).into_iter().for_each(|id| world.take_snapshot(id));
         world
+    }
+
+    pub(super) fn node(&mut self, id: NodeId) -> &mut Node {
+        self.nodes.get_mut(&id).unwrap()
     }
 
     pub(super) fn bytes(&self, partition: PartitionId, blobs: Blobs) -> u64 {
@@ -191,8 +233,24 @@ impl World {
         all
     }
 
+    /// The blobs of each partition that are still on a disk of the cluster.
+    pub(super) fn kept(&self) -> Vec<Blobs> {
+        let nodes = self.members().map(|(node, _)| node);
+        self.union(nodes.filter(|node| node.condition != Condition::Destroyed && !node.is_given_up))
+    }
+
+    /// Ends the promise for the blobs whose last copy a disaster has just destroyed.
+    pub(super) fn accept_losses(&mut self) {
+        let kept = self.kept();
+        self.acknowledged.iter_mut().zip(kept).for_each(|(blobs, kept)| *blobs &= kept);
+    }
+
+    pub(super) fn has_stale_digests(&self) -> bool {
+        self.serving().any(|node| !node.lost_files.is_empty())
+    }
+
     pub(super) fn comparison(&self) -> DigestComparison {
-        let digest = |(&partition, &blobs): (&PartitionId, &Blobs)| PartitionDigest {
+        let digest = |(partition, blobs): (PartitionId, Blobs)| PartitionDigest {
             partition,
             blobs: blobs.count_ones().into(),
             bytes: self.bytes(partition, blobs),
@@ -202,7 +260,11 @@ impl World {
         };
         let mut comparison = DigestComparison::default();
         for node in self.serving() {
-            comparison.add(node.entry.id, node.content.iter().map(digest).collect());
+            let mut counted = node.content.clone();
+            for (partition, lost) in &node.lost_files {
+                *counted.entry(*partition).or_default() |= lost;
+            }
+            comparison.add(node.entry.id, counted.into_iter().map(digest).collect());
         }
         comparison
     }
