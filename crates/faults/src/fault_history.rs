@@ -3,7 +3,7 @@
 use std::{collections::BTreeSet, sync::Mutex, time::Instant};
 
 use crate::{
-    fleet::{Effect, Fault, Part},
+    fleet::{Fault, Part},
     lock,
 };
 
@@ -43,9 +43,9 @@ impl FaultHistory {
         if current.is_empty() { "no fault".to_owned() } else { current.join(", ") }
     }
 
-    /// Returns true if a disk was lost, and with it acknowledged content.
+    /// Returns true if a node has lost acknowledged content.
     pub(crate) fn is_content_lost(&self) -> bool {
-        self.current().iter().any(|fault| fault.effect == Effect::LostDisk)
+        self.current().iter().any(|fault| fault.loses_content())
     }
 
     /// Returns true if clients could not rely on the part at any time since this moment.
@@ -73,6 +73,7 @@ impl FaultHistory {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::fleet::Effect;
 
     const FIRST: Fault = Fault::new(Part::Storage(1), Effect::Killed);
     const SECOND: Fault = Fault::new(Part::Storage(2), Effect::Suspended);

@@ -17,7 +17,7 @@ pub(super) enum FaultKind {
     Clock,
     /// `r`: the layout changes, and the leader is killed.
     Reconfigure,
-    /// `f`: disks are full, fail, have flipped bits or are replaced.
+    /// `f`: disks are full, fail, have flipped bits, lose files, return to a snapshot or are replaced.
     Disk,
     /// `m`: all nodes of a machine are killed or stopped. It needs a larger fleet, so `all` leaves it out.
     Machine,

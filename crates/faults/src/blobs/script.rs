@@ -50,7 +50,7 @@ impl Script {
         // Parallel sequences have their own nodes, but would share machines.
         let may_overlap = scenario.kinds().len() > 1 && !scenario.has(FaultKind::Machine);
         let overlapping = may_overlap && rng.random_bool(OVERLAP_PROBABILITY);
-        let (damaged_node, loses_disk) = (rng.random_range(0..nodes), rng.random_bool(0.5));
+        let (damaged_node, loses_disk) = (rng.random_range(0..nodes), rng.random_bool(0.25));
         let mut generator = FaultGenerator { damaged_node, loses_disk, has_damage: false, nodes };
         let kinds: Vec<FaultKind> =
             scenario.kinds().iter().copied().filter(|kind| *kind != FaultKind::Reconfigure).collect();
@@ -152,7 +152,12 @@ impl FaultGenerator {
 
     fn damage(&mut self, rng: &mut StdRng) -> Fault {
         self.has_damage = true;
-        let damage = if self.loses_disk { Effect::LostDisk } else { Effect::FlippedBits(rng.random_range(1..30)) };
+        let damage = match rng.random_range(0..3) {
+            _ if self.loses_disk => Effect::LostDisk,
+            0 => Effect::FlippedBits(rng.random_range(1..30)),
+            1 => Effect::LostFiles(rng.random_range(1..30)),
+            _ => Effect::OldSnapshot,
+        };
         Fault::new(Part::Storage(self.damaged_node), damage)
     }
 }

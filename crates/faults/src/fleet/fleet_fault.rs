@@ -69,6 +69,10 @@ pub enum Effect {
     FailingReads,
     /// One bit is flipped in each of this many blobs, which the node does not notice.
     FlippedBits(usize),
+    /// The files of this many blobs vanish, which the node does not notice.
+    LostFiles(usize),
+    /// The node works on, and then restarts from a snapshot of the fault's beginning.
+    OldSnapshot,
     /// The node returns with an empty disk and its old identity.
     LostDisk,
     /// The process aborts at this migration step, after this many earlier occurrences. It is restarted at once.
@@ -98,7 +102,12 @@ impl Fault {
 
     /// Returns true if only the repair can undo the damage to the node's content. The fault then lasts until the end.
     pub const fn is_permanent(self) -> bool {
-        matches!(self.effect, Effect::FlippedBits(_) | Effect::LostDisk)
+        matches!(self.effect, Effect::FlippedBits(_)) || self.loses_content()
+    }
+
+    /// Returns true if the node reports acknowledged blobs as missing.
+    pub const fn loses_content(self) -> bool {
+        matches!(self.effect, Effect::LostFiles(_) | Effect::OldSnapshot | Effect::LostDisk)
     }
 
     /// The description without numbers, for the reports.
@@ -117,6 +126,8 @@ impl Fault {
             Effect::FailingSyncs => "with failing fsyncs",
             Effect::FailingReads => "with failing reads",
             Effect::FlippedBits(_) => "with flipped bits in blobs",
+            Effect::LostFiles(_) => "with lost files",
+            Effect::OldSnapshot => "restarted from a snapshot",
             Effect::LostDisk => "with a lost disk",
             Effect::Aborted(..) => "aborted at a migration step",
         };

@@ -23,12 +23,15 @@ const FOOTER_BYTES: u64 = 1024 + 4;
 pub(super) struct Disk {
     dir: TempDir,
     mounted: bool,
+    /// It is on another file system, so it takes none of the node's space.
+    snapshot: Option<TempDir>,
 }
 
 impl Disk {
     /// A new directory, or a separate file system if `mounted` is true.
     pub(super) fn new(mounted: bool) -> anyhow::Result<Self> {
-        let mut disk = Self { dir: tempfile::tempdir().context("no directory for a disk")?, mounted: false };
+        let mut disk =
+            Self { dir: tempfile::tempdir().context("no directory for a disk")?, mounted: false, snapshot: None };
         if !mounted {
             return Ok(disk);
         }
@@ -76,15 +79,36 @@ impl Disk {
 
     /// Flips one bit in the payload of some blobs. Returns the number of changed blobs.
     pub(super) fn flip_bits(&self, count: usize) -> usize {
+        // A blob may have been deleted meanwhile.
+        self.some_blobs(count).iter().filter(|blob| flip_bit(blob).unwrap_or(false)).count()
+    }
+
+    /// Deletes the files of some blobs. Returns their number.
+    pub(super) fn remove_blobs(&self, count: usize) -> usize {
+        self.some_blobs(count).iter().filter(|blob| fs::remove_file(blob).is_ok()).count()
+    }
+
+    fn some_blobs(&self, count: usize) -> Vec<PathBuf> {
         let mut blobs = files(&self.data().join("blobs"));
         blobs.sort();
         blobs.shuffle(&mut StdRng::seed_from_u64(count as u64));
-        let mut changed = 0;
-        for blob in blobs.iter().take(count) {
-            // The blob may have been deleted meanwhile.
-            changed += usize::from(flip_bit(blob).unwrap_or(false));
-        }
-        changed
+        blobs.truncate(count);
+        blobs
+    }
+
+    /// Copies the data directory. The node must be suspended.
+    pub(super) fn take_snapshot(&mut self) -> anyhow::Result<()> {
+        let snapshot = tempfile::tempdir().context("no directory for a snapshot")?;
+        run("cp", &["--archive", &self.data().to_string_lossy()], Some(snapshot.path()))?;
+        self.snapshot = Some(snapshot);
+        Ok(())
+    }
+
+    /// Replaces the data directory by its copy. The node must not be running.
+    pub(super) fn restore_snapshot(&mut self) -> anyhow::Result<()> {
+        let snapshot = self.snapshot.take().context("there is no snapshot")?;
+        fs::remove_dir_all(self.data()).context("cannot delete the data directory")?;
+        run("cp", &["--archive", &snapshot.path().join("data").to_string_lossy()], Some(self.dir.path()))
     }
 
     /// Deletes all content, as if the disk had been replaced. The node keeps its identity. It must not be running.

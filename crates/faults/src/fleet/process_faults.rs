@@ -67,6 +67,16 @@ impl Fleet for Processes {
                 let changed = self.node(part)?.disk.flip_bits(count);
                 crate::log(&format!("flipped a bit in each of {changed} blobs"));
             }
+            (_, Effect::LostFiles(count)) => {
+                let removed = self.node(part)?.disk.remove_blobs(count);
+                crate::log(&format!("removed the files of {removed} blobs"));
+            }
+            (_, Effect::OldSnapshot) => {
+                let node = self.node(part)?;
+                node.service.process.suspend();
+                tokio::task::block_in_place(|| node.disk.take_snapshot())?;
+                node.service.process.resume();
+            }
             (_, Effect::LostDisk) => {
                 let node = self.node(part)?;
                 node.service.process.kill();
@@ -88,6 +98,12 @@ impl Fleet for Processes {
             (Part::Machine(_), Effect::Killed) => self.nodes_of(part).for_each(Process::restart),
             (Part::Machine(_), Effect::Suspended) => self.nodes_of(part).for_each(|node| node.resume()),
             (_, Effect::Killed | Effect::Terminated | Effect::LostDisk) => self.process(part)?.restart(),
+            (_, Effect::OldSnapshot) => {
+                let node = self.node(part)?;
+                node.service.process.kill();
+                tokio::task::block_in_place(|| node.disk.restore_snapshot())?;
+                node.service.process.restart();
+            }
             (_, Effect::Suspended) => self.process(part)?.resume(),
             (Part::Etcd(_), Effect::Isolated(_)) => self.etcd.iter().for_each(Etcd::reconnect),
             (_, Effect::Isolated(_) | Effect::CutFrom(..)) => self.cuts.retain(|cut| *cut != fault),
@@ -105,7 +121,7 @@ impl Fleet for Processes {
                 }
             }
             // The caller disarms the step, and damaged blobs are left to the repair.
-            (_, Effect::Aborted(..) | Effect::FlippedBits(_)) => {}
+            (_, Effect::Aborted(..) | Effect::FlippedBits(_) | Effect::LostFiles(_)) => {}
         }
         // A restarted process must be cut off like the one before.
         self.apply_cuts().await;
