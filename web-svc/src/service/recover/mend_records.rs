@@ -64,7 +64,9 @@ impl Records<'_> {
         let mut claimed = HashSet::new();
         for id in ids {
             match self.store.video(id).await? {
-                Some(_) if claimed.contains(&id) && is_outdated => {
+                // The upload has become the file of another video. Its expiry would delete that file.
+                Some(video) if claimed.contains(&id) && (is_outdated || video.value.state == VideoState::Uploading) => {
+                    self.delete_all(RecordKey::upload(id).as_str()).await?;
                     self.delete_all(RecordKey::video(id).as_str()).await?;
                 }
                 Some(video) if is_outdated => self.correct(id, Some(video), &found, &mut report).await?,

@@ -161,3 +161,23 @@ async fn cancelled_and_expired_files_are_deleted() {
     video.cut(&[400..1600]).await;
     video.assert_shows(&[10..40]).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn recovery_forgets_an_unfinished_upload_that_has_become_the_file_of_a_video() {
+    let mut web = WebService::start(&[]).await;
+    let video = EditedVideo::of(&Caller::anonymous(&web.origin)).await;
+    replace(&video, &numbered_clip(&video.dir, "25", 50, "320:180"), 202).await;
+    video.owner.ready(&video.id).await;
+    web.process.kill();
+    let catalog = web.data_dir().join("catalog.db");
+    let store = Store::open(&catalog, Durability::Full).await.unwrap();
+    let file = store.video(video.id.parse().unwrap()).await.unwrap().unwrap().value.file_id();
+    let upload = VideoRecord::uploading(file, None, "b.mkv", Timestamp::now());
+    let change = Change::new().put_imported(RecordKey::video(file), Expect::Absent, &upload).unwrap();
+    SqliteJournal::new(store.clone()).commit(change).await.unwrap();
+    store.close().await;
+
+    crate::system::backup::lost_catalog::run(&web, &["recover"], 0);
+    let store = Store::open(&catalog, Durability::Full).await.unwrap();
+    assert!(store.video(file).await.unwrap().is_none());
+}
