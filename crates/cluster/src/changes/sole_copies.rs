@@ -25,6 +25,8 @@ pub(crate) struct Listing<K> {
 pub(crate) struct Search {
     pub(crate) partition: PartitionId,
     leaving: Vec<NodeId>,
+    /// The leaving nodes that have reported the partition as unreadable. They count as dead if they cannot list it.
+    unreadable: Vec<NodeId>,
     /// The fullest comes first, and usually has everything.
     remaining: Vec<NodeId>,
 }
@@ -38,20 +40,26 @@ pub(crate) fn searches(leaving: &BTreeSet<NodeId>, comparison: &DigestComparison
         let asked: Vec<NodeId> = comparison.nodes().filter(|id| leaving.contains(id)).filter(may_have_blobs).collect();
         let mut remaining: Vec<NodeId> = comparison.nodes().filter(|id| !leaving.contains(id)).collect();
         remaining.sort_by_key(|id| std::cmp::Reverse(comparison.bytes(*id, partition)));
-        (!asked.is_empty()).then_some(Search { partition, leaving: asked, remaining })
+        let unreadable = asked.iter().copied().filter(|id| !comparison.can_list(*id, partition)).collect();
+        (!asked.is_empty()).then_some(Search { partition, leaving: asked, unreadable, remaining })
     };
     comparison.partitions().into_iter().filter_map(search).collect()
 }
 
 impl Search {
-    /// The blobs that no remaining node lists. `list` returns `None` if the node or its disk fails.
-    pub(crate) async fn run<K: Ord, F>(&self, list: impl Fn(NodeId) -> F) -> BTreeSet<K>
+    /// The blobs that no remaining node lists, or `None` if a leaving node fails to name its own. `list` returns `None`
+    /// if the node or its disk fails.
+    pub(crate) async fn run<K: Ord, F>(&self, list: impl Fn(NodeId) -> F) -> Option<BTreeSet<K>>
     where
         F: Future<Output = Option<Listing<K>>>,
     {
         let mut sole = BTreeSet::new();
         for id in &self.leaving {
-            sole.extend(list(*id).await.into_iter().flat_map(|listing| listing.blobs));
+            match list(*id).await {
+                Some(listing) => sole.extend(listing.blobs),
+                None if self.unreadable.contains(id) => {}
+                None => return None,
+            }
         }
         for id in &self.remaining {
             if sole.is_empty() {
@@ -61,12 +69,12 @@ impl Search {
                 sole.retain(|key| !listing.blobs.contains(key) && !listing.deleted.contains(key));
             }
         }
-        sole
+        Some(sole)
     }
 }
 
 impl Cluster {
-    /// The partitions with blobs that only the `leaving` nodes have, as far as these answer.
+    /// The partitions with blobs that only the `leaving` nodes have, or that a running one cannot list.
     pub(super) async fn partitions_with_sole_copies(
         &self,
         record: &LayoutRecord,
@@ -79,17 +87,23 @@ impl Cluster {
         };
         let looks = stream::iter(searches(leaving, comparison)).map(look).buffer_unordered(PARTITIONS_IN_FLIGHT);
         let samples = looks.filter_map(|(search, sole)| {
-            let sample: BTreeSet<BlobKey> = sole.into_iter().take(REMEMBERED_KEYS_MAX).collect();
-            ready((!sample.is_empty()).then_some((search, sample)))
+            let sample: Option<BTreeSet<BlobKey>> =
+                sole.map(|sole| sole.into_iter().take(REMEMBERED_KEYS_MAX).collect());
+            let is_safe = sample.as_ref().is_some_and(BTreeSet::is_empty);
+            ready((!is_safe).then_some((search, sample)))
         });
         let doubtful: Vec<_> = samples.collect().await;
         if !doubtful.is_empty() {
             // The other copies of a write may have been on their way.
             sleep(WRITE_TIME).await;
         }
-        let look_again = |(search, earlier): (Search, BTreeSet<BlobKey>)| async move {
-            let is_lost = earlier.len() == REMEMBERED_KEYS_MAX
-                || !search.run(|id| self.list(record, id, search.partition)).await.is_disjoint(&earlier);
+        let look_again = |(search, earlier): (Search, Option<BTreeSet<BlobKey>>)| async move {
+            let later = search.run(|id| self.list(record, id, search.partition)).await;
+            let is_lost = match (earlier, later) {
+                (_, None) => true,
+                (Some(earlier), Some(later)) if earlier.len() < REMEMBERED_KEYS_MAX => !later.is_disjoint(&earlier),
+                (_, Some(later)) => !later.is_empty(),
+            };
             is_lost.then_some(search.partition)
         };
         stream::iter(doubtful).map(look_again).buffer_unordered(PARTITIONS_IN_FLIGHT).filter_map(ready).collect().await
@@ -113,6 +127,27 @@ impl Cluster {
                 return Some(listing);
             }
             cursor = page.next_cursor;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures_util::FutureExt as _;
+    use triton_api::{BlobHash, rest::storage::PartitionDigest};
+
+    use super::*;
+    use crate::sample::{compare, node};
+
+    #[test]
+    fn failed_listing_proves_nothing_unless_the_node_has_reported_its_damage() {
+        for (unreadable, expected) in [(false, None), (true, Some(BTreeSet::<u8>::new()))] {
+            let partition = PartitionId::new(0);
+            let digest =
+                PartitionDigest { partition, blobs: 1, bytes: 1, tombstones: 0, digest: BlobHash::of(b""), unreadable };
+            let comparison = compare(&[(node(1).id, vec![digest])]);
+            let search = searches(&[node(1).id].into(), &comparison).remove(0);
+            assert_eq!(search.run(|_| ready(None)).now_or_never().unwrap(), expected);
         }
     }
 }

@@ -69,7 +69,7 @@ impl World {
                 let blobs = bits(self.nodes[&id].blobs(search.partition)).collect();
                 ready(Some(Listing { blobs, deleted: BTreeSet::new() }))
             };
-            !search.run(list).now_or_never().unwrap().is_empty()
+            search.run(list).now_or_never().unwrap().is_none_or(|sole| !sole.is_empty())
         };
         let searches = searches(&nodes_marked_down(&self.record, next), &situation.comparison);
         !lost_partitions(&self.record, next, &situation.comparison).is_empty()
