@@ -82,6 +82,10 @@ impl Store {
         let Some(contact) = self.peers.contacts().get(&peer).copied() else { return false };
         // A single replica has the only copies, and no delete succeeds without it.
         let Some(record) = self.layout().filter(|record| record.write_layout().replicas > 1) else { return false };
+        // No contact is renewed with a node that has left, so every pause of this one would add to its lead.
+        if record.node(peer).is_none_or(|node| node.state == NodeState::Down) {
+            return false;
+        }
         // Deletes are not sent to a node that is marked down, so its own time does not count then.
         let is_marked_down = record.node(self.id()).is_some_and(|node| node.state == NodeState::Down);
         let own_seconds =
@@ -99,7 +103,11 @@ impl Store {
     /// Records a contact with a node whose deletes this one knows.
     pub(crate) fn record_contact(&self, peer: NodeId, uptime_seconds: i64) {
         let contact = Contact { uptime_seconds, own_uptime_seconds: self.uptime_seconds(), at: Timestamp::now() };
-        self.peers.contacts().insert(peer, contact);
+        let mut contacts = self.peers.contacts();
+        // A lower uptime comes from a snapshot. If the operator undoes that, the jump back must not look like a lead.
+        if contacts.get(&peer).is_none_or(|known| known.uptime_seconds <= uptime_seconds) {
+            contacts.insert(peer, contact);
+        }
     }
 
     /// Saves the contacts and the verdict.

@@ -3,7 +3,10 @@
 use std::{fs, process::Command, time::Duration};
 
 use tempfile::TempDir;
-use triton_api::{BlobKey, rest::cluster::NewNode};
+use triton_api::{
+    BlobKey,
+    rest::{cluster::NewNode, rebalance::ApplyRequest},
+};
 use triton_testkit::{StorageNode, eventually};
 
 use crate::test_cluster::{DEADLINE, WebService, quick_settings};
@@ -94,4 +97,43 @@ async fn node_checks_its_age_before_another_one_may_copy_from_it() {
     let client = nodes[0].client().sent_by(nodes[1].id, week_seconds);
     let refusal = client.inventory(triton_placement::partition_of(&key), None).await.unwrap_err();
     assert!(refusal.to_string().contains("away for too long"), "{refusal}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn snapshot_that_was_started_by_mistake_does_not_make_the_others_outdated() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut nodes, _web, key) = cluster(&dir).await;
+    // All nodes run for ten days, which they cannot know of each other yet.
+    for node in &mut nodes {
+        node.process.kill();
+        add_uptime(node, 10);
+        fs::remove_file(node.dir().join("peers.json")).unwrap();
+    }
+    for node in &mut nodes {
+        node.restart().await;
+    }
+    for days in [10, 0, 10] {
+        nodes[0].process.kill();
+        fs::write(nodes[0].dir().join("uptime.json"), format!(r#"{{"v":1,"seconds":{}}}"#, days * 86_400)).unwrap();
+        nodes[0].restart().await;
+        // A start renews its contacts.
+        nodes[1].process.kill();
+        nodes[1].restart().await;
+        eventually(DEADLINE, || async { nodes[1].client().head(&key).await.is_ok() }).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn node_that_has_left_makes_no_other_one_outdated() {
+    let dir = tempfile::tempdir().unwrap();
+    let (nodes, web, key) = cluster(&dir).await;
+    let spare = StorageNode::start(None).await;
+    web.cluster.add_node(NewNode { url: spare.url.clone(), zone: None, weight: None, tls: None }).await.unwrap();
+    web.cluster.remove_node(nodes[1].id, false).await.unwrap();
+    web.cluster.apply(ApplyRequest::default()).await.unwrap();
+    web.until_stable().await;
+    eventually(DEADLINE, || async { nodes[0].client().layout().await.unwrap().unwrap().node(nodes[1].id).is_none() })
+        .await;
+    let week_seconds = Duration::from_hours(7 * 24).as_secs().cast_signed();
+    nodes[0].client().sent_by(nodes[1].id, week_seconds).head(&key).await.unwrap();
 }
