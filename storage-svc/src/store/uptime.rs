@@ -35,13 +35,13 @@ struct UptimeFile {
 /// A clock that stops while the node is off.
 #[derive(Debug)]
 pub(crate) struct Uptime {
-    /// The uptime minus the value of [`boot_time_seconds`].
+    /// The uptime minus the value of [`awake_seconds`].
     offset: AtomicI64,
 }
 
-/// Seconds on a clock that nobody can set and that includes the machine's sleep.
-fn boot_time_seconds() -> i64 {
-    clock_gettime(ClockId::Boottime).tv_sec
+/// Seconds on a clock that nobody can set. It stops while the machine sleeps, because the node misses deletes then.
+fn awake_seconds() -> i64 {
+    clock_gettime(ClockId::Monotonic).tv_sec
 }
 
 impl Uptime {
@@ -60,12 +60,12 @@ impl Uptime {
                 0
             }
         };
-        Ok(Self { offset: AtomicI64::new(seconds.saturating_sub(boot_time_seconds())) })
+        Ok(Self { offset: AtomicI64::new(seconds.saturating_sub(awake_seconds())) })
     }
 
     /// The uptime in seconds.
     pub(crate) fn seconds(&self) -> i64 {
-        self.offset.load(Ordering::Relaxed).saturating_add(boot_time_seconds())
+        self.offset.load(Ordering::Relaxed).saturating_add(awake_seconds())
     }
 
     /// Returns true if the uptime since `since` supports the wall clock's claim that a week has passed.
