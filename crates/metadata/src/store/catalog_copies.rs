@@ -91,8 +91,8 @@ impl CatalogCopies {
             entries => entries.map_err(|source| self.error(source))?,
         };
         let mut copies: Vec<CatalogCopy> = entries.filter_map(|entry| CatalogCopy::at(entry.ok()?.path())).collect();
-        let tomorrow = self.clock.now() + DAY;
-        copies.sort_by_key(|copy| (copy.taken_at > tomorrow, std::cmp::Reverse(copy.taken_at)));
+        let now = self.clock.now();
+        copies.sort_by_key(|copy| (copy.is_from_future(now), std::cmp::Reverse(copy.taken_at)));
         Ok(copies)
     }
 
@@ -180,6 +180,11 @@ impl BackgroundWork for CatalogCopies {
 }
 
 impl CatalogCopy {
+    /// Returns true if the clock was wrong when the copy was made, or is wrong now.
+    pub fn is_from_future(&self, now: Timestamp) -> bool {
+        self.taken_at > now + DAY
+    }
+
     fn at(path: PathBuf) -> Option<Self> {
         let name = path.file_name()?.to_str()?;
         let occasion = [DAILY, UPGRADE].into_iter().find(|occasion| name.ends_with(occasion.suffix))?;

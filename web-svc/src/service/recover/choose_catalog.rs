@@ -30,7 +30,11 @@ pub(super) async fn open(catalog: &Path) -> Result<(Store, Origin), RecoverError
         }
     }
     let draft = draft_of(catalog);
-    for copy in copies.list()? {
+    let all = copies.list()?;
+    if let Some(copy) = all.iter().find(|copy| copy.is_from_future(Timestamp::now())) {
+        return Err(RecoverError::CopyFromFuture(copy.path.clone()));
+    }
+    for copy in all {
         remove(&draft);
         let checked = catalog_copies::check(&copy.path).await.map(drop);
         if checked.is_ok() {

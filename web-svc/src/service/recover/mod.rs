@@ -60,6 +60,12 @@ pub enum RecoverError {
     /// No node belongs to an installation.
     #[error("the storage has never been used, so there is nothing to recover. Check --data-dir and --storage")]
     Unused,
+    /// Either the copy or this machine has a wrong date, so the newest copy is unknown.
+    #[error(
+        "the copy {} is dated in the future. Set the clock, or move that file away if a wrong clock has named it",
+        .0.display()
+    )]
+    CopyFromFuture(PathBuf),
     /// The originals of the restore would lose their titles and owners.
     #[error("a restore is not finished here: start web-svc, and repeat `tritonctl backup restore` instead")]
     Restoring,

@@ -198,3 +198,16 @@ async fn old_records_neither_empty_the_trash_nor_bring_back_videos_without_files
         assert!(store.video(gone.id).await.unwrap().is_none());
     }
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn recovery_does_not_guess_the_newest_copy_after_a_wrong_clock() {
+    let mut web = WebService::start(NO_ENCODING).await;
+    make_a_copy(&mut web).await;
+    web.process.terminate(READY_DEADLINE);
+    let future = web.data_dir().join("catalog-copies/2200-01-01T00-00-00Z-daily.db");
+    fs::copy(&files_named(&web, "-daily.db")[0], &future).unwrap();
+    fs::remove_file(web.data_dir().join("catalog.db")).unwrap();
+    assert!(run(&web, &["recover"], 1).contains("dated in the future"));
+    fs::remove_file(future).unwrap();
+    assert!(run(&web, &["recover"], 0).contains("is now its copy"));
+}
