@@ -225,6 +225,7 @@ impl EtcdJournal {
             if is_silent || self.sync_status.has_lost_records() {
                 return Err(EtcdError::Unavailable { since: max_wait });
             }
+            tracing::warn!("still loading the records from etcd. If this does not end, check the disk's free space");
         }
     }
 
