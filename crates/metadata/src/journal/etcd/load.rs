@@ -113,7 +113,10 @@ impl<'a> Download<'a> {
         let (mut failures, mut logged_at) = (0, Instant::now());
         while !self.cursor.is_done() {
             match self.step().await {
-                Ok(()) => failures = 0,
+                Ok(()) => {
+                    failures = 0;
+                    self.journal.sync_status.record_load_progress();
+                }
                 Err(error) if failures < FAILURES_MAX && may_pass(&error) => {
                     failures += 1;
                     sleep(PAUSE).await;

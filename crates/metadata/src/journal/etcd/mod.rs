@@ -222,7 +222,7 @@ impl EtcdJournal {
                 return outcome;
             }
             let is_silent = self.sync_status.unavailable_for().is_some_and(|since| since >= max_wait);
-            if is_silent || self.sync_status.has_lost_records() {
+            if (is_silent && !self.sync_status.is_outdated()) || self.sync_status.has_lost_records() {
                 return Err(EtcdError::Unavailable { since: max_wait });
             }
             tracing::warn!("still loading the records from etcd. If this does not end, check the disk's free space");

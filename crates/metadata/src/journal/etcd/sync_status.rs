@@ -17,6 +17,8 @@ use crate::journal::Revision;
 /// Without an answer for this long, etcd counts as unavailable. Changes are then refused immediately instead of after a
 /// wait.
 const UNAVAILABLE_AFTER: Duration = Duration::from_secs(3);
+/// A load that gets no answer for this long has lost etcd. It is longer, because the load can fill a slow line.
+const LOAD_SILENCE_MAX: Duration = Duration::from_secs(15);
 /// A process with a longer lag should not be used to read recent changes of other processes.
 const LAG_MAX: Duration = Duration::from_secs(10);
 
@@ -47,6 +49,8 @@ struct State {
     /// True if the local records are known to be an earlier state of this etcd.
     has_common_history: bool,
     answered_at: Instant,
+    /// The last time at which a load has begun or advanced.
+    load_advanced_at: Instant,
     /// The remedy if etcd has refused this process since its last answer.
     advice: Option<&'static str>,
     head: Revision,
@@ -66,6 +70,7 @@ impl SyncStatus {
         let state = State {
             has_common_history: false,
             answered_at: Instant::now(),
+            load_advanced_at: Instant::now(),
             advice: None,
             head: applied,
             confirmed: applied,
@@ -120,13 +125,22 @@ impl SyncStatus {
         self.record_answer(head);
     }
 
+    pub(super) fn record_load_progress(&self) {
+        self.state().load_advanced_at = Instant::now();
+    }
+
     pub(super) fn record_need_of_load(&self, needs_load: bool) {
+        self.record_load_progress();
         self.needs_load.store(needs_load, Ordering::Release);
     }
 
     /// Returns true if etcd has newer records, which are not loaded yet. Without etcd, the local ones are the best there are.
     pub(super) fn is_outdated(&self) -> bool {
-        self.needs_load.load(Ordering::Acquire) && self.unavailable_for().is_none() && !self.has_lost_records()
+        if !self.needs_load.load(Ordering::Acquire) {
+            return false;
+        }
+        let state = self.state();
+        state.answered_at.max(state.load_advanced_at).elapsed() < LOAD_SILENCE_MAX && !state.has_lost_records
     }
 
     /// Records that etcd has lost all records. Changes are refused until it has records again.
