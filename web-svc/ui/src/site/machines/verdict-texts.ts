@@ -76,7 +76,7 @@ const FINDINGS: Record<string, [Text, Text] | undefined> = {
   'wrong-secret': [m.machines_wrong_secret, m.machines_wrong_secret_hint],
   'clock-wrong': [m.machines_clock, m.machines_clock_hint],
   'own-clock-wrong': [m.machines_own_clock, m.machines_clock_hint],
-  'disk-outdated': [m.machines_outdated, m.machines_outdated_hint],
+  'disk-outdated': [m.machines_disk_outdated, m.machines_disk_outdated_hint],
   'disk-replaced': [m.machines_other_disk, m.machines_other_disk_hint],
 };
 
