@@ -99,6 +99,9 @@ impl World {
             self.story.push("abort".to_owned());
             self.record = record;
             self.migration = Some(migration);
+            for id in self.record.write_layout().active_nodes().map(|node| node.id).collect::<Vec<_>>() {
+                self.node(id).is_given_up = false;
+            }
         }
     }
 
