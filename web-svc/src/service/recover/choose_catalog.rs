@@ -31,8 +31,10 @@ pub(super) async fn open(catalog: &Path) -> Result<(Store, Origin), RecoverError
     }
     let draft = draft_of(catalog);
     let all = copies.list()?;
-    if let Some(copy) = all.iter().find(|copy| copy.is_from_future(Timestamp::now())) {
-        return Err(RecoverError::CopyFromFuture(copy.path.clone()));
+    for copy in all.iter().filter(|copy| copy.is_from_future(Timestamp::now())) {
+        if catalog_copies::check(&copy.path).await.is_ok() {
+            return Err(RecoverError::CopyFromFuture(copy.path.clone()));
+        }
     }
     for copy in all {
         remove(&draft);
