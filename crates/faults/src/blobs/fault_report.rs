@@ -19,7 +19,8 @@ Storage nodes and their leader, a web service, are real processes. Blobs of 1 B 
 ranges) and deleted through the product's ring client, with R = 3, four nodes and a spare one. Each script depends only
 on its seed: about ten seconds of faults, then a check of every key on every node and through the ring. Letters of a
 scenario: c = nodes are killed or stopped, p = links are cut, slow or broken, d = clocks jump, r = the layout changes
-and the leader is killed, f = disks are full, fail, have flipped bits or are replaced. While at most one node is
+and the leader is killed, f = disks are full, fail, have flipped bits, lose files, return to a snapshot or are
+replaced. While at most one node is
 affected, every read must succeed within the limits below. While more nodes are affected, reads may fail.
 ";
 
