@@ -105,7 +105,8 @@ mod tests {
             assert_eq!(exists, matches!(key.kind(), RecordKind::Token | RecordKind::Activity), "{key}");
         }
 
-        let (mut running, days) = (RunningTime::default(), SignedDuration::from_hours(72));
+        let mut running = RunningTime::default();
+        let days = SignedDuration::from_hours(72);
         running.advance(SignedDuration::ZERO, now - days, revision.get());
         running.advance(days, now, revision.get());
         journal.commit(Change::new().put(RecordKey::running_time(), Expect::Absent, &running).unwrap()).await.unwrap();

@@ -69,7 +69,8 @@ async fn site_that_was_off_for_months_empties_its_trash_after_days_of_running() 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn clock_far_ahead_ends_no_upload_and_empties_no_collection() {
     let web = TestApp::start(NO_ENCODING).await;
-    let (local, tus) = (Caller::anonymous(&web.origin), Tus::new(&web));
+    let local = Caller::anonymous(&web.origin);
+    let tus = Tus::new(&web);
     let upload = tus.create(1000, &[]).await;
     let course = format!("/api/v1/collections/{}", local.add_collection(json!({"title": "Biology"})).await);
     let day = (web.now() + SignedDuration::from_hours(90 * 24)).strftime("%F").to_string();

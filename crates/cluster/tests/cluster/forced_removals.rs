@@ -7,7 +7,8 @@ use crate::test_cluster::{WebService, default_settings, quick_settings, start_no
 
 #[tokio::test(flavor = "multi_thread")]
 async fn node_with_the_only_file_of_a_blob_is_given_up_only_with_accept_loss() {
-    let (dir, nodes) = (tempfile::tempdir().unwrap(), start_nodes(4).await);
+    let dir = tempfile::tempdir().unwrap();
+    let nodes = start_nodes(4).await;
     let mut web = WebService::start(&dir, default_settings(), &urls(&nodes)).await;
     let content = web.write_blobs(8, 2000).await;
     // Otherwise the repair could make the copies again.
@@ -28,7 +29,8 @@ async fn node_with_the_only_file_of_a_blob_is_given_up_only_with_accept_loss() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn node_whose_blobs_are_elsewhere_is_given_up() {
-    let (dir, nodes) = (tempfile::tempdir().unwrap(), start_nodes(4).await);
+    let dir = tempfile::tempdir().unwrap();
+    let nodes = start_nodes(4).await;
     let web = WebService::start(&dir, quick_settings(), &urls(&nodes)).await;
     let content = web.write_blobs(8, 2000).await;
     web.cluster.remove_node(nodes[0].id, true).await.unwrap();

@@ -148,7 +148,8 @@ async fn cancelled_and_expired_files_are_deleted() {
     former[0].replaced_at = Timestamp::now() - SignedDuration::from_hours(31 * 24);
     record = triton_testkit::patched(&record, json!({"former_files": former}));
     // The site has been running for days, in which nobody has changed the video.
-    let (mut running, days) = (RunningTime::default(), SignedDuration::from_hours(72));
+    let mut running = RunningTime::default();
+    let days = SignedDuration::from_hours(72);
     running.advance(SignedDuration::ZERO, Timestamp::now() - days, u64::MAX);
     running.advance(days, Timestamp::now(), u64::MAX);
     let change = Change::new().put(RecordKey::running_time(), Expect::Anything, &running).unwrap();

@@ -23,7 +23,9 @@ struct Site {
 
 impl Site {
     async fn start() -> Self {
-        let (etcd, node, dir) = (Etcd::start(1).await, StorageNode::start(None).await, tempfile::tempdir().unwrap());
+        let etcd = Etcd::start(1).await;
+        let node = StorageNode::start(None).await;
+        let dir = tempfile::tempdir().unwrap();
         let urls = [node.url.clone()];
         let first = WebService::start_on(&urls, &["--metadata", &etcd.url()]).await;
         let owner = People::set_up(&first).await.owner;
