@@ -215,7 +215,8 @@ impl<T: Send + 'static> Race<'_, T> {
                     if self.rules_out_acknowledged_write() {
                         return Err(RingError::NotFound { key: self.key.clone() });
                     }
-                    if self.pending.is_empty() || self.next_is_replica() {
+                    // Ruling out a write takes the answers of all other nodes, so they do not wait for a silent one.
+                    if self.pending.is_empty() || self.next_is_replica() || self.copies_min.is_some() {
                         self.launch(Reason::Failover);
                     }
                 }

@@ -6,7 +6,7 @@ use triton_api::{BlobKey, NodeId};
 use triton_ring::RingLimits;
 use triton_testkit::Fault;
 
-use crate::ring_fixture::{Cluster, PATIENCE, content, impatient_limits, key, limits};
+use crate::ring_fixture::{Cluster, PATIENCE, content, key, limits};
 
 /// A cluster in which the third replica of a key and one fallback replica are on a second machine. Returns these two.
 async fn start(key: &BlobKey, spread_timeout: Duration) -> (Cluster, [NodeId; 2]) {
@@ -45,21 +45,33 @@ async fn write_succeeds_on_one_machine_if_the_other_hangs() {
 #[tokio::test]
 async fn unwritten_blob_is_absent_while_one_machine_is_silent_but_not_while_two_are() {
     let key = key("a/b");
-    let quick = RingLimits { open_timeout: Duration::from_millis(500), ..impatient_limits() };
-    let cluster = Cluster::start_with(6, 3, quick).await;
+    let cluster = Cluster::start(6, 3).await;
+    // The first machine has two replicas of the key. Each other node has a machine of its own.
+    let replicas = cluster.replicas_of(&key);
     let mut record = cluster.record();
-    for (position, node) in record.current.nodes.iter_mut().enumerate() {
-        node.machine = Some(format!("machine-{}", position / 2));
+    for node in &mut record.current.nodes {
+        let machine = if replicas[..2].contains(&node.id) { "first".to_owned() } else { node.id.to_string() };
+        node.machine = Some(machine);
     }
-    let ids: Vec<NodeId> = record.current.nodes.iter().map(|node| node.id).collect();
     cluster.send_layout_to_ring(record);
     let written = crate::ring_fixture::key("a/c");
     cluster.ring.put(&written, content(1, 1000)).await.unwrap();
-    for id in &ids[..2] {
-        cluster.node(*id).proxy.fault(Fault::Stall);
+    for id in &replicas[..2] {
+        cluster.node(*id).proxy.fault(Fault::CutAfter(0));
     }
     assert_eq!(cluster.ring.written_bytes(&key).await.unwrap(), None);
     assert_eq!(cluster.ring.written_bytes(&written).await.unwrap(), Some(1000));
-    cluster.node(ids[2]).proxy.fault(Fault::Stall);
+    cluster.node(replicas[2]).proxy.fault(Fault::CutAfter(0));
     assert!(cluster.ring.written_bytes(&key).await.is_err());
+}
+
+#[tokio::test]
+async fn search_for_an_unwritten_blob_waits_only_once_for_a_hanging_replica() {
+    let key = key("a/b");
+    let delay = Duration::from_secs(2);
+    // Four fallback replicas have to answer. If each waited for the delay, the time would run out.
+    let slow = RingLimits { answer_timeout_min: delay, answer_timeout_max: delay, open_timeout: 3 * delay, ..limits() };
+    let cluster = Cluster::start_with(7, 3, slow).await;
+    cluster.node(cluster.replicas_of(&key)[0]).proxy.fault(Fault::Stall);
+    assert_eq!(cluster.ring.written_bytes(&key).await.unwrap(), None);
 }
