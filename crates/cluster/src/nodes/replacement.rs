@@ -29,7 +29,7 @@ use crate::{
         staged::{StagedLayout, StagedNode},
     },
     planning::{
-        disks::Margin,
+        disks::{Margin, forecast},
         planner::{self, Purpose},
         situation::Situation,
         survival::keeps_replicas,
@@ -95,6 +95,24 @@ impl Decision {
 
     /// The layout that carries out the decision, if it fits; `None` if it changes nothing.
     pub(crate) fn plan(&self, situation: &Situation) -> Result<Option<Proposal>, Obstacle> {
+        if let Self::Replace(ids) = self {
+            check_enough_others(situation, ids)?;
+        }
+        let (staged, margin) = self.changes(situation);
+        plan_automatic(situation, &staged, margin)
+    }
+
+    /// The nodes whose disks lack the room for the decision.
+    pub(crate) fn full_nodes(&self, situation: &Situation) -> Vec<NodeId> {
+        let (staged, margin) = self.changes(situation);
+        let Ok(Some(proposal)) = planner::propose(situation, &staged, Purpose::Automatic(margin)) else {
+            return Vec::new();
+        };
+        let disks = forecast(situation, &proposal.current, &proposal.next, margin).into_iter();
+        disks.filter(|(_, planned)| planned.missing_bytes > 0).flat_map(|(disk, _)| disk.nodes).collect()
+    }
+
+    fn changes(&self, situation: &Situation) -> (StagedLayout, Margin) {
         let (state, margin) = match self {
             Self::Replace(_) => (NodeState::Down, Margin::HEALING),
             Self::TakeBack(_) => (NodeState::Active, Margin::PAUSE),
@@ -104,10 +122,7 @@ impl Decision {
         for node in self.nodes().iter().filter_map(|id| layout.node(*id)) {
             staged = staged.with(layout, StagedNode::new(LayoutNode { state, ..node.clone() }, false));
         }
-        if state == NodeState::Down {
-            check_enough_others(situation, self.nodes())?;
-        }
-        plan_automatic(situation, &staged, margin)
+        (staged, margin)
     }
 }
 

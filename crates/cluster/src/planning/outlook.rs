@@ -27,8 +27,16 @@ pub struct Outlook {
     pub mend: Option<Mend>,
     /// The reason why the silent nodes will not be replaced.
     pub obstacle: Option<Obstacle>,
-    /// Replaced nodes that answer again, and the space that is missing to take them back.
-    pub blocked_return: Option<(Vec<NodeId>, u64)>,
+    pub blocked_return: Option<BlockedReturn>,
+}
+
+/// Replaced nodes that answer again, but cannot be taken back for lack of room.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct BlockedReturn {
+    pub nodes: Vec<NodeId>,
+    /// The nodes whose disks are too small. Only a machine in their zone helps.
+    pub full_nodes: Vec<NodeId>,
+    pub missing_bytes: u64,
 }
 
 /// The change that makes a layout suit its machines and disks.
@@ -63,14 +71,13 @@ impl Outlook {
     }
 }
 
-fn blocked_return(situation: &Situation) -> Option<(Vec<NodeId>, u64)> {
+fn blocked_return(situation: &Situation) -> Option<BlockedReturn> {
     let marked_down = situation.record.write_layout().nodes.iter().filter(|node| node.state == NodeState::Down);
     let back: Vec<NodeId> =
         marked_down.map(|node| node.id).filter(|id| situation.answers(*id) && situation.past.is_away(*id)).collect();
-    match Decision::TakeBack(back.clone()).plan(situation) {
-        Err(Obstacle::NoRoom(bytes)) => Some((back, bytes)),
-        _ => None,
-    }
+    let decision = Decision::TakeBack(back.clone());
+    let Err(Obstacle::NoRoom(missing_bytes)) = decision.plan(situation) else { return None };
+    Some(BlockedReturn { nodes: back, full_nodes: decision.full_nodes(situation), missing_bytes })
 }
 
 fn mend(situation: &Situation) -> Option<Mend> {

@@ -129,8 +129,8 @@ impl World {
         if let Some(id) = self.migration.as_ref().and_then(|running| running.full_nodes.first()) {
             return Some(*id);
         }
-        if let Some((ids, _)) = &outlook.blocked_return {
-            return Some(ids[0]);
+        if let Some(blocked) = &outlook.blocked_return {
+            return Some(blocked.full_nodes[0]);
         }
         let fullest = self.serving().max_by_key(|node| 1000 * node.used_bytes / node.capacity_bytes)?;
         match &outlook.survival {

@@ -142,12 +142,14 @@ fn blocked_healing(storage: &Storage<'_>) -> Option<Finding> {
 }
 
 fn blocked_return(storage: &Storage<'_>) -> Option<Finding> {
-    let (ids, missing_bytes) = storage.survey.outlook.blocked_return.as_ref()?;
-    let machines = storage.names(|node| ids.contains(&node.id));
+    let blocked = storage.survey.outlook.blocked_return.as_ref()?;
+    let machines = storage.names(|node| blocked.nodes.contains(&node.id));
     let text = format!("{} answers again, but its share does not fit", machines.join(", "));
     let advice = format!(
-        "The disks lack {}. Start all of its nodes, or empty its disks and add them again. Or add a machine.",
-        bytes(*missing_bytes)
+        "The disks of {} lack {}. Start all nodes there, or empty the disks and add them again. Or add a machine to \
+         the same zone.",
+        storage.names(|node| blocked.full_nodes.contains(&node.id)).join(", "),
+        bytes(blocked.missing_bytes)
     );
-    Some(naming(machines, lacking(*missing_bytes, finding(Warning, "return-lacks-room", &text, &advice))))
+    Some(naming(machines, lacking(blocked.missing_bytes, finding(Warning, "return-lacks-room", &text, &advice))))
 }
