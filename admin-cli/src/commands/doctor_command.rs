@@ -35,7 +35,9 @@ pub(crate) async fn run(session: &Session) -> Result<(), Failure> {
 }
 
 fn render(health: &Health) -> String {
-    let survival = health.survival.as_ref().filter(|survival| !health.findings.contains(survival));
+    // The verdict covers only the storage nodes. Without a member of etcd, it would promise too much.
+    let lacks_member = health.findings.iter().any(|finding| finding.code == "etcd-member-missing");
+    let survival = health.survival.as_ref().filter(|survival| !lacks_member && !health.findings.contains(survival));
     let others = health.findings.iter().chain(survival).filter(|finding| **finding != health.summary);
     let findings: Vec<String> = [&health.summary].into_iter().chain(others).map(finding).collect();
     let backup = health.last_backup.as_ref().map_or_else(

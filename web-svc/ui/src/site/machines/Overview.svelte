@@ -59,7 +59,8 @@
       <div aria-live="polite">
         <h1>{texts.title}</h1>
         <p>{texts.advice}</p>
-        {#if survival && !findings.some(({ code }) => code === survival.code)}
+        <!-- The verdict covers only the storage nodes. Without a member of etcd, it would promise too much. -->
+        {#if survival && !findings.some(({ code }) => code === survival.code || code === 'etcd-member-missing')}
           <p class={{ survival: !isSingle }}>{describeSurvival(survival)}</p>
         {/if}
       </div>
