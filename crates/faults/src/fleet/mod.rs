@@ -62,6 +62,21 @@ pub trait Fleet: Send {
 
     /// The current leader of etcd.
     fn etcd_leader(&mut self) -> impl Future<Output = Option<usize>> + Send;
+
+    /// Saves a snapshot of etcd. Returns false if the fleet cannot restore one.
+    fn save_etcd(&mut self) -> bool {
+        false
+    }
+
+    /// Stops the services, restores the snapshot, runs [`Self::recover`], and starts the services again.
+    fn restore_etcd(&mut self) -> impl Future<Output = anyhow::Result<()>> + Send {
+        async { anyhow::bail!("the fleet has no snapshot of etcd") }
+    }
+
+    /// Runs `web-svc recover`.
+    fn recover(&mut self) -> impl Future<Output = anyhow::Result<()>> + Send {
+        async { anyhow::bail!("the fleet cannot run a recovery") }
+    }
 }
 
 /// Asks services if they are healthy.

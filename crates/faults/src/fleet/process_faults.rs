@@ -1,16 +1,19 @@
 //! Causes and ends the faults of processes.
 
-use std::time::Duration;
+use std::{fs, time::Duration};
 
+use anyhow::Context as _;
 use triton_api::rest::storage::DiskState;
-use triton_testkit::{Cut, Etcd, Fault as LinkFault, Process};
+use triton_testkit::{Cut, Etcd, Fault as LinkFault, Process, Program};
 
 use super::{
-    Effect, Fault, Fleet, FleetInfo, Part, Parts, Processes, StorageAddress, node_disk::Tracer, wall_clock::Clock,
+    Effect, Fault, Fleet, FleetInfo, Part, Parts, Processes, StorageAddress, node_disk::Tracer, processes::Node,
+    wall_clock::Clock,
 };
 
 /// Time limit for the termination of a service.
 const TERMINATE_DEADLINE: Duration = Duration::from_secs(60);
+const RECOVER_DEADLINE: Duration = Duration::from_secs(120);
 /// System calls that make a file durable, and system calls that only read files.
 const SYNC_CALLS: &str = "fsync,fdatasync";
 const READ_CALLS: &str = "pread64,preadv,preadv2,sendfile";
@@ -147,6 +150,42 @@ impl Fleet for Processes {
 
     async fn etcd_leader(&mut self) -> Option<usize> {
         self.etcd.as_ref()?.leader_now().await
+    }
+
+    fn save_etcd(&mut self) -> bool {
+        self.etcd.as_ref().map(|etcd| tokio::task::block_in_place(|| etcd.save_snapshot())).is_some()
+    }
+
+    async fn restore_etcd(&mut self) -> anyhow::Result<()> {
+        for service in self.webs.iter_mut().chain(&mut self.workers) {
+            service.process.kill();
+            for entry in fs::read_dir(service.data_dir())? {
+                let entry = entry?;
+                if entry.file_name().to_string_lossy().starts_with("replica.db") {
+                    fs::remove_file(entry.path())?;
+                }
+            }
+        }
+        self.etcd.as_mut().context("the fleet has no etcd")?.restore_snapshot().await;
+        self.recover().await?;
+        for service in self.webs.iter_mut().chain(&mut self.workers) {
+            service.restart().await;
+        }
+        Ok(())
+    }
+
+    async fn recover(&mut self) -> anyhow::Result<()> {
+        let metadata = self.etcd.as_ref().context("the fleet has no etcd")?.url();
+        let storage = self.nodes.iter().map(Node::cluster_url).collect::<Vec<_>>().join(",");
+        let folder = tempfile::tempdir()?;
+        let data_dir = folder.path().join("data");
+        fs::create_dir(&data_dir)?;
+        let program = Program::ours("web-svc", folder.path().join("recover.log"))
+            .args(["recover", "--metadata", &metadata, "--storage", &storage, "--data-dir"])
+            .arg(data_dir);
+        let (status, output) = tokio::task::block_in_place(|| program.run(RECOVER_DEADLINE));
+        anyhow::ensure!(status.success(), "the recovery failed: {output}");
+        Ok(())
     }
 }
 

@@ -92,6 +92,7 @@ fn uploads(records: &Records, final_state: &FinalState, counts: &Counts) -> Stri
     records.uploads.iter().for_each(|upload| *protocols.entry(upload.protocol).or_default() += 1);
     rows.extend(protocols.iter().map(|(protocol, count)| pair(&format!("of these: by {protocol}"), count)));
     rows.push(pair("played, downloaded and compared at the end, over all web services", final_state.verified));
+    rows.extend(final_state.verified_after_restore.map(|count| pair("the same after a restore of etcd", count)));
     rows.extend(final_state.videos.iter().map(|(state, count)| pair(&format!("videos {state} at the end"), count)));
     rows.extend(pairs(&final_state.jobs));
     rows.extend(pairs(&counts.section(UPLOADS)));

@@ -22,6 +22,7 @@ use crate::{
             editor::edit, searcher::search, tus_upload, uploaded_clips::Clips, uploader::Uploader, viewer::view,
             write_probe::probe,
         },
+        etcd_restore::restore_and_check,
         final_check::wait_and_check,
         nemesis::inject_faults,
         observer::observe,
@@ -112,6 +113,7 @@ pub async fn run<F: Fleet>(fleet: &mut F, plan: &Plan) -> anyhow::Result<Outcome
     };
     let initial_videos = upload_initial_videos(&run, &uploader(FIRST_INITIAL_UPLOAD)).await?;
     let edited = *initial_videos.first().context("no video to edit")?;
+    let has_snapshot = fleet.save_etcd();
 
     let (mut actors, healed) = (JoinSet::new(), CancellationToken::new());
     for number in 0..plan.viewers {
@@ -135,7 +137,11 @@ pub async fn run<F: Fleet>(fleet: &mut F, plan: &Plan) -> anyhow::Result<Outcome
     while let Some(ended) = actors.join_next().await {
         ended.context("an actor failed")?;
     }
-    let final_state = wait_and_check(&run, edited, plan.settle_deadline).await;
+    let mut final_state = wait_and_check(&run, edited, plan.settle_deadline).await;
+    if has_snapshot {
+        let restored = restore_and_check(fleet, &run, plan.settle_deadline).await.context("the restore of etcd")?;
+        final_state.verified_after_restore = Some(restored.verified);
+    }
     Ok(Outcome { report: chaos_report::write(plan, parts, &run, &final_state), violations: run.violations() })
 }
 

@@ -35,6 +35,8 @@ const LEADER_KILLS_MIN: usize = 10;
 pub(crate) struct FinalState {
     pub(crate) videos: BTreeMap<&'static str, usize>,
     pub(crate) verified: usize,
+    /// `None` if etcd was not restored.
+    pub(crate) verified_after_restore: Option<usize>,
     /// Jobs by kind and state, and the number that needed several attempts.
     pub(crate) jobs: BTreeMap<String, u64>,
     pub(crate) replicas: Replicas,
@@ -42,6 +44,19 @@ pub(crate) struct FinalState {
 
 /// Waits at most `deadline` for the fleet to become stable, and checks all guarantees.
 pub(crate) async fn wait_and_check(run: &VideoRun, edited: VideoId, deadline: Duration) -> FinalState {
+    let (final_state, videos) = check_uploads(run, deadline).await;
+    match videos.iter().find(|video| video.id == edited) {
+        Some(video) => editor::check(run, video),
+        None => run.violation(Violation::LostUpdate, "the edited video is missing"),
+    }
+    observer::observe_once(run).await;
+    check_layouts(run);
+    check_writes(run);
+    final_state
+}
+
+/// Waits at most `deadline` for the fleet to become stable, and checks the videos. Also returns all of them.
+pub(crate) async fn check_uploads(run: &VideoRun, deadline: Duration) -> (FinalState, Vec<Video>) {
     let client = |own_web| FailoverClient { run: Arc::clone(run), own_web };
     let (mut final_state, mut videos) = (FinalState::default(), Vec::new());
     final_state.replicas = settle(run, deadline, async |_| {
@@ -56,14 +71,7 @@ pub(crate) async fn wait_and_check(run: &VideoRun, edited: VideoId, deadline: Du
     for web in 0..run.fleet.webs.len() {
         final_state.verified += verify_uploads(&client(web)).await;
     }
-    match videos.iter().find(|video| video.id == edited) {
-        Some(video) => editor::check(run, video),
-        None => run.violation(Violation::LostUpdate, "the edited video is missing"),
-    }
-    observer::observe_once(run).await;
-    check_layouts(run);
-    check_writes(run);
-    final_state
+    (final_state, videos)
 }
 
 fn check_videos(run: &VideoRun, videos: &[Video], final_state: &mut FinalState) {

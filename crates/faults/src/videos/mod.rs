@@ -4,6 +4,7 @@
 mod chaos_report;
 mod chaos_run;
 mod clients;
+mod etcd_restore;
 mod final_check;
 mod nemesis;
 mod observer;
