@@ -286,7 +286,8 @@ fn check_is_new(state: &State, node: &LayoutNode, epoch: Option<Epoch>) -> Resul
     }
     match epoch {
         Some(epoch) if epoch > record.write_epoch() => refused(format!(
-            "The node at {} knows layout epoch {epoch}, which is unknown here: it belongs to another cluster.",
+            "The node at {} knows layout epoch {epoch}, which is unknown here: it belongs to another cluster. If you \
+             have just restored the metadata, try again in a minute.",
             node.url
         )),
         _ => Ok(()),
