@@ -151,3 +151,16 @@ async fn later_owner_gets_a_collection_without_a_day_of_deletion() {
     let home = school.pupil.json(&video).await["collection"].take();
     assert!(home.is_string() && home != school.course, "{home}");
 }
+
+#[tokio::test]
+async fn row_takes_no_video_of_another_person() {
+    let school = School::start(NO_ENCODING).await;
+    let people = &school.people;
+    let id = school.web.video().of(&people.owner).visibility("private").create().await;
+    let video = format!("{VIDEOS}/{id}");
+    assert_eq!(people.owner.json(&video).await["is_own"], true);
+    assert_eq!(people.admin.json(&video).await.get("is_own"), None);
+    let answer = send(&people.admin, json!({"old_id": "1", "video_id": id, "visibility": "public"})).await;
+    assert_eq!(answer["refusal"], "A row can only take a video of your own.");
+    assert_eq!(people.anonymous.status(Method::GET, &video).await, 404);
+}

@@ -147,7 +147,7 @@ impl Transfer<'_> {
         let mut identity = FileIdentity { len_bytes: file.len_bytes, part_hashes: vec![start] };
         loop {
             let mut videos = self.patiently(async || self.session.client.find_file(&identity).await).await?.items;
-            videos.retain(|video| Some(video.id) == earlier || self.is_own(video.can_own, video.owner.as_deref()));
+            videos.retain(|video| Some(video.id) == earlier || video.is_own);
             // Two rows with their own old ids may have the same file.
             videos.retain(|video| !self.is_of_table || video.old_id.is_none());
             if videos.is_empty() || identity.part_hashes.len() > 1 || file.len_bytes <= HASHED_PART_BYTES {
@@ -155,12 +155,6 @@ impl Transfer<'_> {
             }
             identity.part_hashes = part_hashes(file, PART_HASHES_MAX)?;
         }
-    }
-
-    /// Administrators may act as the owner of everything, but an import must not change other people's work.
-    pub(super) fn is_own(&self, can_own: bool, owner: Option<&str>) -> bool {
-        let is_caller = |owner| self.user.as_ref().is_some_and(|user| owner == user.display_name || owner == user.name);
-        can_own && owner.is_none_or(is_caller)
     }
 
     /// Returns true if the video is in the trash. Only the list of deleted videos shows that.

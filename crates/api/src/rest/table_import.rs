@@ -50,7 +50,7 @@ pub struct TableRow {
     pub old_id: Option<String>,
     /// A hash that stands for the file. It must be the same in every run.
     pub fingerprint: Option<BlobHash>,
-    /// The private video that was uploaded for this row. It is ignored if the row has a video already.
+    /// The private video that the caller has uploaded for this row. It is ignored if the row has a video already.
     pub video_id: Option<VideoId>,
     /// The user name of the owner.
     pub owner: Option<String>,

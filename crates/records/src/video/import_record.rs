@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use triton_api::{BlobHash, Language, rest::video::Visibility};
+use triton_api::{BlobHash, Language, UserId, VideoId, rest::video::Visibility};
 
 use crate::{VideoAccess, VideoRecord, record_key::digest};
 
@@ -86,6 +86,13 @@ impl VideoRecord {
         let has_guests = self.links.iter().any(|link| link.is_live(now));
         let is_in_collection = self.collection.is_some() || !self.loans.is_empty();
         self.visibility == Visibility::Private && !is_shared && !has_guests && !is_in_collection
+    }
+}
+
+impl VideoAccess {
+    /// Administrators may act as the owner of everything, but an import must not change other people's work.
+    pub fn is_owned_by_other_than(&self, user: Option<UserId>) -> bool {
+        self.owner.is_some() && self.owner != user
     }
 }
 

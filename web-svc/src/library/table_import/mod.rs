@@ -17,7 +17,10 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::journal::{Change, decide};
+use triton_metadata::{
+    journal::{Change, decide},
+    store::Stored,
+};
 use triton_records::VideoRecord;
 
 use self::{known_rows::Known, named_collections::Titles, row_steps::Draft};
@@ -60,14 +63,7 @@ impl Import<'_> {
             (Known::New { old_id_of_file }, None) => {
                 return Ok((ImportedRow { old_id_of_file, ..self.preview(row).await? }, None));
             }
-            (Known::New { .. }, Some(id)) => {
-                let stored = Authorized::<Own>::of(self.app, self.caller, id).await?.video;
-                stored.value.check_received()?;
-                if stored.value.import.is_some() {
-                    return Err(ApiError::new(ProblemType::Conflict, "This video belongs to another row."));
-                }
-                stored
-            }
+            (Known::New { .. }, Some(id)) => self.uploaded_video(id).await?,
         };
         let before = &stored.value;
         // A creator may have given the video away since.
@@ -91,6 +87,19 @@ impl Import<'_> {
         }
         let change = keys.leading_to(video.id)?.put_video(&self.app.store, &stored, &mut video).await?;
         Ok((result, Some(change)))
+    }
+
+    /// The video that the caller names for a new row.
+    async fn uploaded_video(&self, id: VideoId) -> Result<Stored<VideoRecord>, ApiError> {
+        let stored = Authorized::<Own>::of(self.app, self.caller, id).await?.video;
+        stored.value.check_received()?;
+        if stored.value.import.is_some() {
+            return Err(ApiError::new(ProblemType::Conflict, "This video belongs to another row."));
+        }
+        if stored.value.access.is_owned_by_other_than(self.caller.user_id()) {
+            return Err(ApiError::new(ProblemType::Conflict, "A row can only take a video of your own."));
+        }
+        Ok(stored)
     }
 
     /// The result that a row will have after its upload.

@@ -353,6 +353,9 @@ pub struct Video {
     #[serde(default)]
     #[schema(required)]
     pub can_own: bool,
+    /// True if the caller is its owner. A video without an owner belongs to everybody who has `can_own`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_own: bool,
     /// True if the video is among the caller's saved ones. Only `GET /api/v1/videos/{id}` returns it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub saved: Option<bool>,
