@@ -242,7 +242,8 @@ impl TableRun<'_> {
             self.remarks().note(format!("{file}: {id}"), reason);
         }
         if answer.is_edited {
-            self.remarks().note(file, "Somebody has changed its owner, audience or collection, so it keeps all three.");
+            let reason = "Somebody has changed its file, owner, audience or collection. So the row no longer applies.";
+            self.remarks().note(file, reason);
         }
         if let Some(place) = answer.place {
             self.report_place(row, place);

@@ -88,7 +88,7 @@ pub struct ImportedRow {
     pub problems: Vec<String>,
     /// True if this request has changed the video, or would change it.
     pub is_changed: bool,
-    /// True if cells are not applied, because somebody has changed the owner, the audience or the home of the video.
+    /// True if cells are not applied, because somebody has changed the video's file, owner, audience or home.
     pub is_edited: bool,
     /// The place that this request has given the video.
     pub place: Option<ImportedPlace>,

@@ -14,6 +14,9 @@ const CAPTIONS_MAX: usize = 100;
 pub struct ImportRecord {
     pub old_id: Option<String>,
     pub fingerprint: Option<BlobHash>,
+    /// The id of the row's file. Release 0.5.0 has not stored it, and the video's first file counts then.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub file: Option<VideoId>,
     /// The captions that it has got.
     pub captions: Vec<Language>,
     /// The names of the finished steps.
@@ -77,8 +80,17 @@ impl ImportRecord {
 }
 
 impl VideoRecord {
-    /// Returns true if nobody but an import has chosen its owner, its audience and its home.
+    /// Returns true if it has the file of its row, and no other one is on its way.
+    pub fn has_imported_file(&self) -> bool {
+        let imported = self.import.as_ref().map_or(self.file_id(), |import| import.file.unwrap_or(self.id));
+        imported == self.file_id() && self.replacement.is_none() && self.expected_files.is_none()
+    }
+
+    /// Returns true if nobody but an import has chosen its file, its owner, its audience and its home.
     pub fn is_left_to_import(&self, now: Timestamp) -> bool {
+        if !self.has_imported_file() {
+            return false;
+        }
         if let Some(import) = &self.import {
             return import.left_as == Some(access_digest(self));
         }

@@ -1,7 +1,7 @@
 //! Gives uploaded videos the owner, the audience and the collection of their row in a table.
 //!
 //! Records lead from the old id and from the file of a row to its video, and the video remembers the finished steps. So
-//! any machine can repeat an import. Each step happens once, and none after somebody has edited who may watch.
+//! any machine can repeat an import. Each step happens once, and none after somebody has changed the file or who may watch.
 
 mod known_rows;
 mod named_collections;
@@ -78,7 +78,7 @@ impl Import<'_> {
         }
         result.video_id = Some(video.id);
         result.captions.clone_from(&progress.captions);
-        result.takes_captions = video.original.upload.is_none();
+        result.takes_captions = before.has_imported_file();
         result.failure = (video.state == VideoState::Failed).then(|| video.reason.clone().unwrap_or_default());
         video.import = Some(progress);
         result.is_changed = video != *before;

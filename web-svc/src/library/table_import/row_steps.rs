@@ -24,7 +24,10 @@ pub(super) struct Draft {
 
 impl Draft {
     pub(super) fn of(video: &VideoRecord, is_preview: bool) -> Self {
-        let progress = video.import.clone().unwrap_or_default();
+        let mut progress = video.import.clone().unwrap_or_default();
+        if video.import.is_none() {
+            progress.file = Some(video.file_id());
+        }
         Self { video: video.clone(), progress, result: ImportedRow::default(), is_preview }
     }
 
