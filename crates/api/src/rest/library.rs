@@ -154,6 +154,22 @@ pub struct FileIdentity {
     pub part_hashes: Vec<BlobHash>,
 }
 
+impl FileIdentity {
+    /// Stands for all bytes of a file, if `part_hashes` has all of its parts.
+    pub fn content_hash(&self) -> BlobHash {
+        BlobHash::of(self.part_hashes.iter().map(BlobHash::to_string).collect::<String>().as_bytes())
+    }
+}
+
+/// Parameters of the search for a file.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct FindFileQuery {
+    /// Search the trash and the replaced files of the videos that you manage, instead of the present files.
+    #[serde(default)]
+    pub removed: bool,
+}
+
 /// Parameters of the figures of a person's videos.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]

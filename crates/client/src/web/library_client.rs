@@ -186,6 +186,11 @@ impl WebClient {
         self.call(Method::POST, library::route::FIND_FILE, Some(file)).await
     }
 
+    /// The videos that have a file in the trash, or as a former one.
+    pub async fn find_removed_file(&self, file: &FileIdentity) -> Result<Page<Video>, ClientError> {
+        self.call(Method::POST, &format!("{}?removed=true", library::route::FIND_FILE), Some(file)).await
+    }
+
     /// Downloads the original of a video.
     pub async fn download_video(&self, id: VideoId) -> Result<Download, ClientError> {
         self.download(&video::route::DOWNLOAD.replace("{id}", &id.to_string())).await

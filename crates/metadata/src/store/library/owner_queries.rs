@@ -69,6 +69,19 @@ impl Store {
         Ok(ids(&query.build().fetch_all(&self.readers).await.during("looking for videos of the same size")?))
     }
 
+    /// The videos that have a file of this size in the trash or as a former one, at most `limit`.
+    pub async fn videos_with_removed_file(&self, bytes: u64, limit: u32) -> Result<Vec<VideoId>, StoreError> {
+        // No index has the former files. But a new file needs a later generation, so most records are not read.
+        let query = sqlx::query(
+            r#"SELECT id FROM videos WHERE original_bytes = ?1 AND +state = ?2
+               UNION SELECT v.id FROM videos v CROSS JOIN records r ON r.key = v.record_key
+               WHERE v.generation > 1 AND instr(r.value, '"former_files":') AND instr(r.value, '"len_bytes":' || ?1)
+               LIMIT ?3"#,
+        );
+        let query = query.bind(i64::try_from(bytes).unwrap_or(i64::MAX)).bind(DELETED).bind(limit);
+        Ok(ids(&query.fetch_all(&self.readers).await.during("looking for removed files of the same size")?))
+    }
+
     /// The videos of a person, without the trash and unfinished uploads.
     pub async fn videos_owned_by(&self, user: UserId) -> Result<Vec<VideoId>, StoreError> {
         let query = sqlx::query("SELECT id FROM videos WHERE owner = ? AND +state NOT IN ('uploading', ?)");

@@ -5,7 +5,10 @@ use triton_accounts::{Identity, Unaudited, list_viewer};
 use triton_api::{
     Page, ProblemType, VideoId,
     rest::{
-        library::{ChangedVideos, FileIdentity, OwnVideos, OwnVideosQuery, PART_HASHES_MAX, SelectionPatch, route},
+        library::{
+            ChangedVideos, FileIdentity, FindFileQuery, OwnVideos, OwnVideosQuery, PART_HASHES_MAX, SelectionPatch,
+            route,
+        },
         video::{self, Video},
     },
 };
@@ -85,6 +88,7 @@ pub(super) async fn own_videos(
 /// Ask this before an upload. The answer has at most 10 videos, and only those that you find in lists.
 #[utoipa::path(
     post, path = route::FIND_FILE, tag = "videos", operation_id = "findFile", request_body = FileIdentity,
+    params(FindFileQuery),
     responses(
         (status = 200, description = "The videos, newest first.", body = Page<Video>),
         (status = 403, description = "The person may not upload videos."),
@@ -93,6 +97,7 @@ pub(super) async fn own_videos(
 pub(super) async fn find_file(
     State(app): State<App>,
     caller: Identity,
+    query: Result<Query<FindFileQuery>, ApiError>,
     file: Result<Json<FileIdentity>, ApiError>,
 ) -> Result<(Extension<Unaudited>, Json<Page<Video>>), ApiError> {
     caller.require_upload()?;
@@ -103,7 +108,12 @@ pub(super) async fn find_file(
             format!("Send only the first {PART_HASHES_MAX} hashes."),
         ));
     }
-    let ids = duplicates::find(&app, &caller, File::Hashed(len_bytes, &part_hashes)).await?;
+    let file = File::Hashed(len_bytes, &part_hashes);
+    let ids = if query?.0.removed {
+        duplicates::find_removed(&app, &caller, file).await?
+    } else {
+        duplicates::find(&app, &caller, file).await?
+    };
     Ok((Extension(Unaudited), Json(Page { items: views(&app, &caller, ids).await?, next_cursor: None })))
 }
 
