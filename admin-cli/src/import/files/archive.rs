@@ -31,7 +31,8 @@ pub(super) type Archive = ZipArchive<SharedFile>;
 
 pub(super) fn list(path: &Path, remarks: &mut Remarks) -> io::Result<Vec<SourceFile>> {
     let file = File::open(path)?;
-    let len_bytes = file.metadata()?.len();
+    let metadata = file.metadata()?;
+    let len_bytes = metadata.len();
     let mut archive = ZipArchive::new(SharedFile { file: Arc::new(file), len_bytes, position: 0 })?;
     if archive.has_overlapping_files()? {
         return Err(io::Error::other("its files overlap, so it could unpack without end"));
@@ -62,7 +63,8 @@ pub(super) fn list(path: &Path, remarks: &mut Remarks) -> io::Result<Vec<SourceF
         let own_path = path.join(inner.strip_prefix(&root).unwrap_or(&inner));
         let within = super::ArchiveEntry { archive: archive.clone(), index, path: own_path };
         let file = SourceFile::new(inner, entry.size(), Some(Arc::clone(&root)));
-        let file = SourceFile { entry: Some(within), shown_path: source, ..file };
+        let file =
+            SourceFile { entry: Some(within), shown_path: source, times: super::FileTimes::of(&metadata), ..file };
         if entry.is_symlink() {
             remarks.error(file, "It is a link, which could leave the archive.");
         } else if entry.encrypted() || !METHODS.contains(&entry.compression()) {

@@ -10,15 +10,19 @@ mod walk;
 
 use std::{
     fmt,
-    fs::File,
+    fs::{File, Metadata},
     io::{self, Read, Seek as _, SeekFrom},
+    os::unix::fs::MetadataExt as _,
     path::{Component, Path, PathBuf},
     sync::{Arc, OnceLock},
 };
 
 use encoding_rs::{Encoding, WINDOWS_1252};
 use serde_json::Value;
-use triton_api::BlobHash;
+use triton_api::{
+    BlobHash,
+    rest::library::{FileIdentity, HASHED_PART_BYTES},
+};
 use unicode_normalization::UnicodeNormalization as _;
 
 use self::archive::Archive;
@@ -44,12 +48,28 @@ pub struct SourceFile {
     /// The last part of the path, with composed accents.
     pub name: String,
     pub len_bytes: u64,
+    /// The times of the file, or of its archive, when it was found.
+    pub(super) times: FileTimes,
     /// The folder or archive in which the search began. `None` for a file that was named on the command line.
     pub(super) root: Option<Arc<Path>>,
     /// The path in the report.
     shown_path: String,
     duration_ms: OnceLock<Option<u64>>,
     entry: Option<ArchiveEntry>,
+}
+
+/// The times of a file, as seconds and nanoseconds.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) struct FileTimes {
+    pub(super) modified: [i64; 2],
+    /// No program can set this time. It also changes with the permissions.
+    changed: [i64; 2],
+}
+
+impl FileTimes {
+    fn of(metadata: &Metadata) -> Self {
+        Self { modified: [metadata.mtime(), metadata.mtime_nsec()], changed: [metadata.ctime(), metadata.ctime_nsec()] }
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -64,7 +84,28 @@ impl SourceFile {
     pub fn new(path: PathBuf, len_bytes: u64, root: Option<Arc<Path>>) -> Self {
         let above_root = root.as_deref().and_then(Path::parent).or_else(|| path.parent()).unwrap_or(&path);
         let shown_path = path.strip_prefix(above_root).unwrap_or(&path).display().to_string();
-        Self { name: name_of(&path), path, len_bytes, root, shown_path, duration_ms: OnceLock::new(), entry: None }
+        let times = FileTimes::default();
+        Self {
+            name: name_of(&path),
+            path,
+            len_bytes,
+            times,
+            root,
+            shown_path,
+            duration_ms: OnceLock::new(),
+            entry: None,
+        }
+    }
+
+    fn on_disk(path: PathBuf, metadata: &Metadata, root: Option<Arc<Path>>) -> Self {
+        Self { times: FileTimes::of(metadata), ..Self::new(path, metadata.len(), root) }
+    }
+
+    /// Stands for this file at this place, until somebody changes it.
+    pub(super) fn stamp(&self) -> BlobHash {
+        let FileTimes { modified, changed } = self.times;
+        let state = format!("\0{} {modified:?} {changed:?}", self.len_bytes);
+        BlobHash::of(&[self.location().as_os_str().as_encoded_bytes(), state.as_bytes()].concat())
     }
 
     /// The path under which [`NamedFiles`] finds it.
@@ -109,7 +150,7 @@ impl SourceFile {
         }
     }
 
-    /// The hash of its size and its two ends. A second run recognises a library by it, without reading all of that.
+    /// The hash of its size and its two ends. Files that differ in between have the same one, so it only names a candidate.
     pub(super) fn fingerprint(&self) -> io::Result<BlobHash> {
         let middle_bytes = self.len_bytes.saturating_sub(2 * END_BYTES);
         let mut ends = self.len_bytes.to_be_bytes().to_vec();
@@ -126,6 +167,19 @@ impl SourceFile {
             file.take(END_BYTES).read_to_end(&mut ends)?;
         }
         Ok(BlobHash::of(&ends))
+    }
+
+    /// The size, and the hashes of the first parts.
+    pub(super) fn identity(&self, parts_max: usize) -> io::Result<FileIdentity> {
+        self.read(|content| {
+            let mut part_hashes = Vec::new();
+            let mut part = Vec::new();
+            while part_hashes.len() < parts_max && content.take(HASHED_PART_BYTES).read_to_end(&mut part)? > 0 {
+                part_hashes.push(BlobHash::of(&part));
+                part.clear();
+            }
+            Ok(FileIdentity { len_bytes: self.len_bytes, part_hashes })
+        })
     }
 
     pub(super) fn content(&self, bytes_max: usize) -> io::Result<Vec<u8>> {

@@ -88,8 +88,8 @@ impl SourceFile {
 }
 
 fn plain_file(path: PathBuf) -> Option<SourceFile> {
-    let len_bytes = fs::metadata(&path).ok().filter(fs::Metadata::is_file)?.len();
-    Some(SourceFile::new(path, len_bytes, None))
+    let metadata = fs::metadata(&path).ok().filter(fs::Metadata::is_file)?;
+    Some(SourceFile::on_disk(path, &metadata, None))
 }
 
 /// Windows ignores the case of names. A Mac splits their accents, and puts unusual spaces into those of recordings.

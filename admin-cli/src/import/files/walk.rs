@@ -60,13 +60,13 @@ impl Walk<'_> {
         if !metadata.is_file() {
             return Err(io::Error::other("it is neither a file nor a folder"));
         }
-        let file = SourceFile::new(path.to_owned(), metadata.len(), None);
+        let file = SourceFile::on_disk(path.to_owned(), &metadata, None);
         if file.is_media() {
             // Its captions and details lie beside it.
             let prefix = format!("{}.", file.stem());
             for entry in fs::read_dir(file.folder()).into_iter().flatten().flatten() {
                 let metadata = entry.metadata().ok().filter(fs::Metadata::is_file);
-                let beside = metadata.map(|metadata| SourceFile::new(entry.path(), metadata.len(), None));
+                let beside = metadata.map(|metadata| SourceFile::on_disk(entry.path(), &metadata, None));
                 let is_wanted = |other: &SourceFile| !other.is_media() && !other.has_extension("zip");
                 let is_for_all =
                     |other: &SourceFile| other.is_photo_table() || IGNORE_FILES.contains(&other.name.as_str());
@@ -101,7 +101,7 @@ impl Walk<'_> {
             if metadata.is_dir() {
                 folders.push(path);
             } else if metadata.is_file() {
-                self.add_file(SourceFile::new(path, metadata.len(), Some(Arc::clone(root))));
+                self.add_file(SourceFile::on_disk(path, &metadata, Some(Arc::clone(root))));
             } else {
                 self.remarks.note(path.display(), "It is a link or a device. To follow a link, name it as a PATH.");
             }

@@ -18,8 +18,12 @@ use crate::{connection::Session, failure::Failure, upload::state_folder};
 
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Step<'a> {
-    /// The file with this size and this first part has become a video.
+    /// A file with this size and this first part has become a video.
     Upload(u64, BlobHash),
+    /// The file with this stamp has become a video.
+    File(BlobHash),
+    /// The file with this stamp was read completely. The result is the hash of its content.
+    Content(BlobHash),
     Captions(VideoId, &'a Language),
     /// The playlist with this key has become a collection.
     Collection(&'a str),
@@ -31,6 +35,8 @@ impl Step<'_> {
     fn key(self) -> String {
         match self {
             Self::Upload(len_bytes, start) => format!("upload/{len_bytes}/{start}"),
+            Self::File(stamp) => format!("file/{stamp}"),
+            Self::Content(stamp) => format!("content/{stamp}"),
             Self::Captions(video, language) => format!("captions/{video}/{language}"),
             Self::Collection(playlist) => format!("collection/{}", BlobHash::of(playlist.as_bytes())),
             Self::Place(playlist, video) => format!("place/{}/{video}", BlobHash::of(playlist.as_bytes())),

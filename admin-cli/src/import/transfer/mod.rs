@@ -2,6 +2,7 @@
 
 pub mod collections;
 mod history;
+mod known_files;
 mod scopes;
 mod sending;
 pub(super) mod table_rows;

@@ -2,23 +2,18 @@
 
 use std::sync::Arc;
 
-use triton_api::{BlobHash, rest::video::Video};
+use triton_api::rest::video::Video;
 use triton_client::{ClientError, UploadDetails, UploadTarget};
 
-use super::{StepError, Transfer};
+use super::{StepError, Transfer, known_files::WantedFile};
 use crate::{
     import::files::SourceFile,
     upload::{SendError, Sender, Source, other_options},
 };
 
 impl Transfer<'_> {
-    pub(super) async fn upload(
-        &self,
-        file: &SourceFile,
-        details: &UploadDetails,
-        start: BlobHash,
-    ) -> Result<Video, StepError> {
-        let source = source(file);
+    pub(super) async fn upload(&self, wanted: WantedFile<'_>, details: &UploadDetails) -> Result<Video, StepError> {
+        let source = source(wanted.file);
         let target = UploadTarget::NewVideo(details);
         let position = self.bar.position();
         let mut sender = Sender::new(self.session);
@@ -27,7 +22,7 @@ impl Transfer<'_> {
             if std::mem::replace(&mut is_repeated, true) {
                 self.session.client.check_upload(target).await?;
                 // The server may have got the whole file before the connection broke.
-                if let Some(found) = self.find(file, start, None).await.transpose() {
+                if let Some(found) = self.find(wanted).await.transpose() {
                     return Ok(found);
                 }
             }

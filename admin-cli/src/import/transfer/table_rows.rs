@@ -11,10 +11,7 @@ use triton_api::{
     },
 };
 
-use super::{
-    StepError, Transfer, if_found,
-    videos::{Arrival, first_hash},
-};
+use super::{StepError, Transfer, history::Step, if_found, known_files::WantedFile, videos::Arrival};
 use crate::{
     connection::Session,
     failure::Failure,
@@ -47,14 +44,14 @@ struct TableRun<'a> {
     transfer: Transfer<'a>,
     include_deleted: bool,
     old_ids: HashSet<&'a str>,
-    /// The files so far, each with true if its row has an old id.
-    files: HashMap<BlobHash, bool>,
+    /// The rows so far, by the fingerprints of their files.
+    files: HashMap<BlobHash, Vec<&'a PlannedRow>>,
     /// The index in the report for each owner and title.
     collections: HashMap<[String; 2], usize>,
 }
 
-impl TableRun<'_> {
-    async fn all(&mut self, rows: &[PlannedRow]) -> Result<(), Failure> {
+impl<'a> TableRun<'a> {
+    async fn all(&mut self, rows: &'a [PlannedRow]) -> Result<(), Failure> {
         self.transfer.check_scopes(true).await?;
         let mut done_bytes = 0;
         let numbered: Vec<(&PlannedRow, usize)> = rows.iter().zip(1..).collect();
@@ -81,7 +78,7 @@ impl TableRun<'_> {
         Ok(())
     }
 
-    fn with_fingerprint(&mut self, row: &PlannedRow) -> Result<TableRow, StepError> {
+    fn with_fingerprint(&mut self, row: &'a PlannedRow) -> Result<TableRow, StepError> {
         let file = &row.video.file;
         let has_id = row.cells.old_id.is_some();
         if !file.exists() {
@@ -91,29 +88,51 @@ impl TableRun<'_> {
             return refused("The file is empty.");
         }
         let fingerprint = file.fingerprint()?;
-        if self.files.get(&fingerprint).is_some_and(|other_has_id| !(has_id && *other_has_id)) {
-            return refused("An earlier row has a copy of this file. Keep one row, or give each its own old_id.");
+        for other in self.files.get(&fingerprint).into_iter().flatten() {
+            let have_ids = has_id && other.cells.old_id.is_some();
+            if !have_ids && self.transfer.content_hash(&other.video.file)? == self.transfer.content_hash(file)? {
+                return refused("An earlier row has a copy of this file. Keep one row, or give each its own old_id.");
+            }
         }
-        self.files.insert(fingerprint, has_id);
-        Ok(TableRow { fingerprint: Some(fingerprint), ..row.cells.clone() })
+        self.files.entry(fingerprint).or_default().push(row);
+        let content_hash = self.transfer.history.result(Step::Content(file.stamp()));
+        Ok(TableRow { fingerprint: Some(fingerprint), content_hash, ..row.cells.clone() })
     }
 
     async fn send(&self, rows: Vec<TableRow>) -> Result<Vec<ImportedRow>, Failure> {
-        let request =
-            TableImport { rows, dry_run: self.transfer.report.dry_run, include_deleted: self.include_deleted };
+        let dry_run = self.transfer.report.dry_run;
+        let request = TableImport { rows, dry_run, include_deleted: self.include_deleted, compares_content: true };
         let client = &self.transfer.session.client;
         match self.transfer.patiently(async || if_found(client.import_rows(&request).await)).await {
             Ok(Some(page)) => Ok(page.items),
             Ok(None) => {
-                Err(Failure::Failed("A table needs TritonTube 0.5.0 or later on every web service.".to_owned()))
+                Err(Failure::Failed("A table needs TritonTube 0.6.0 or later on every web service.".to_owned()))
             }
             Err(StepError::Refused(reason)) => Err(Failure::Failed(reason)),
             Err(StepError::Fatal(failure)) => Err(failure),
         }
     }
 
-    async fn send_one(&self, cells: TableRow) -> Result<ImportedRow, StepError> {
-        unless_refusal(self.send(vec![cells]).await?.pop().unwrap_or_default())
+    async fn send_one(&mut self, row: &PlannedRow, cells: TableRow) -> Result<ImportedRow, StepError> {
+        let answer = self.send(vec![cells.clone()]).await?.pop().unwrap_or_default();
+        self.with_final_answer(row, cells, answer).await
+    }
+
+    /// Reads the whole file if the server knows one with the same fingerprint.
+    async fn with_final_answer(
+        &mut self,
+        row: &PlannedRow,
+        cells: TableRow,
+        mut answer: ImportedRow,
+    ) -> Result<ImportedRow, StepError> {
+        if answer.needs_content_hash {
+            let content_hash = Some(self.transfer.content_hash(&row.video.file)?);
+            answer = self.send(vec![TableRow { content_hash, ..cells }]).await?.pop().unwrap_or_default();
+        }
+        match answer.refusal {
+            Some(reason) => Err(StepError::Refused(reason)),
+            None => Ok(answer),
+        }
     }
 
     /// Does the work that is left after the server's first answer.
@@ -123,7 +142,7 @@ impl TableRun<'_> {
         cells: TableRow,
         answer: ImportedRow,
     ) -> Result<Outcome, StepError> {
-        let mut answer = unless_refusal(answer)?;
+        let mut answer = self.with_final_answer(row, cells.clone(), answer).await?;
         let file = &row.video.file;
         let is_real = !self.transfer.report.dry_run;
         if answer.is_deleted {
@@ -140,8 +159,9 @@ impl TableRun<'_> {
             self.check_new(row, &answer)?;
             outcome = Outcome::New;
             if is_real {
+                let Some(done) = self.upload(row, cells.clone()).await? else { return Ok(Outcome::Present) };
                 let arrival;
-                (arrival, answer) = self.upload(row, cells.clone()).await?;
+                (arrival, answer) = done;
                 outcome = arrival.outcome;
                 uploaded = arrival.video;
             }
@@ -165,22 +185,30 @@ impl TableRun<'_> {
         if row.video.file.exists() { Ok(()) } else { refused(MISSING) }
     }
 
-    async fn upload(&mut self, row: &PlannedRow, cells: TableRow) -> Result<(Arrival, ImportedRow), StepError> {
+    /// Returns `None` if the file is left out.
+    async fn upload(&mut self, row: &PlannedRow, cells: TableRow) -> Result<Option<(Arrival, ImportedRow)>, StepError> {
         let file = &row.video.file;
-        let start = first_hash(file)?;
-        // An earlier run may have stopped right after the upload.
-        let (outcome, mut video) = match self.transfer.find(file, start, None).await? {
-            Some(video) => (Outcome::Present, video),
-            None => (Outcome::New, self.transfer.upload(file, &self.transfer.details(&row.video), start).await?),
+        let wanted = WantedFile::of(file)?;
+        // An earlier run may have stopped right after the upload, or a recovery may have lost its records.
+        let (outcome, mut video) = if let Some(video) = self.transfer.find(wanted).await? {
+            (Outcome::Present, video)
+        } else if let Some(reason) = self.transfer.removal(wanted).await? {
+            self.remarks().note(file, reason);
+            return Ok(None);
+        } else {
+            (Outcome::New, self.transfer.upload(wanted, &self.transfer.details(&row.video)).await?)
         };
         self.transfer.finish_details(&row.video, outcome, &mut video).await?;
-        let answer = self.send_one(TableRow { video_id: Some(video.id), ..cells }).await?;
+        let answer = self.send_one(row, TableRow { video_id: Some(video.id), ..cells }).await?;
+        if let Some(content_hash) = answer.content_hash.filter(|_| answer.video_id == Some(video.id)) {
+            self.transfer.history.add(Step::Content(file.stamp()), content_hash)?;
+        }
         if outcome == Outcome::New && answer.video_id.is_some_and(|id| id != video.id) {
             // Another run has imported the row meanwhile.
             self.transfer.patiently(async || if_found(self.transfer.session.client.delete(video.id).await)).await?;
-            return Ok((Arrival { outcome: Outcome::Present, video: None }, answer));
+            return Ok(Some((Arrival { outcome: Outcome::Present, video: None }, answer)));
         }
-        Ok((Arrival { outcome, video: Some(video) }, answer))
+        Ok(Some((Arrival { outcome, video: Some(video) }, answer)))
     }
 
     /// The server remembers each language, so no later run brings back captions that somebody has deleted.
@@ -212,7 +240,8 @@ impl TableRun<'_> {
             }
         }
         if !cells.captions.is_empty() {
-            self.send_one(cells).await?;
+            let content_hash = answer.content_hash;
+            self.send_one(row, TableRow { content_hash, ..cells }).await?;
         }
         Ok(())
     }
@@ -278,13 +307,6 @@ fn is_wider(row: &PlannedRow, answer: &ImportedRow) -> bool {
     let word = row.cells.visibility.as_deref().unwrap_or_default().to_lowercase();
     let stated = serde_json::from_value(word.into()).unwrap_or(Visibility::Private);
     answer.visibility.is_some_and(|real| narrower(stated, real) != real)
-}
-
-fn unless_refusal(answer: ImportedRow) -> Result<ImportedRow, StepError> {
-    match answer.refusal {
-        Some(reason) => Err(StepError::Refused(reason)),
-        None => Ok(answer),
-    }
 }
 
 fn refused<T>(reason: &str) -> Result<T, StepError> {

@@ -1,27 +1,20 @@
 //! Uploads the videos that the server does not have yet, and their captions.
 
-use std::{
-    collections::HashSet,
-    io::{self, Read},
-};
-
 use bytes::Bytes;
 use triton_api::{
-    BlobHash, Language, VideoId,
+    Language,
     rest::{
         caption::{CAPTION_BYTES_MAX, CaptionKind, CaptionOrigin},
-        library::{FileIdentity, HASHED_PART_BYTES, PART_HASHES_MAX},
-        video::{Video, VideoPatch, VideoQuery, VideoState},
+        video::{Video, VideoPatch, VideoState},
     },
 };
 use triton_client::UploadDetails;
 
-use super::{StepError, Transfer, history::Step, if_found};
+use super::{StepError, Transfer, history::Step, known_files::WantedFile};
 use crate::{
     commands::audience_flags::who_can_watch,
     failure::Failure,
     import::{
-        files::SourceFile,
         formats::is_in_period,
         plan::{PlannedCaption, PlannedVideo, SDH_ENDING, narrower},
         report::{Outcome, VideoLine},
@@ -81,26 +74,26 @@ impl Transfer<'_> {
 
     async fn find_or_upload(&mut self, planned: &PlannedVideo) -> Result<Option<Arrival>, StepError> {
         let file = &planned.file;
-        let start = first_hash(file)?;
-        let step = Step::Upload(file.len_bytes, start);
-        let earlier: Option<VideoId> = self.history.result(step);
-        let (outcome, mut video) = match self.find(file, start, earlier).await? {
-            Some(video) => (Outcome::Present, video),
-            None if self.is_deleted(earlier).await? => {
-                self.report.remarks.note(file, "Its video was deleted after an earlier import, and can be restored.");
-                return Ok(None);
-            }
-            None if self.is_replaced(earlier, file.len_bytes, start).await? => {
-                self.report.remarks.note(file, "Its video has another file now. Upload it yourself if you need both.");
-                return Ok(None);
-            }
-            None if self.report.dry_run => return Ok(Some(Arrival { outcome: Outcome::New, video: None })),
-            None => (Outcome::New, self.upload(file, &self.details(planned), start).await?),
+        let wanted = WantedFile::of(file)?;
+        let step = Step::Upload(file.len_bytes, wanted.start);
+        let of_same_file = self.history.result(Step::File(file.stamp()));
+        let earlier = of_same_file.or_else(|| self.history.result(step));
+        let wanted = WantedFile { earlier, is_unchanged: of_same_file.is_some(), ..wanted };
+        let (outcome, mut video) = if let Some(video) = self.find(wanted).await? {
+            (Outcome::Present, video)
+        } else if let Some(reason) = self.removal(wanted).await? {
+            self.report.remarks.note(file, reason);
+            return Ok(None);
+        } else if self.report.dry_run {
+            return Ok(Some(Arrival { outcome: Outcome::New, video: None }));
+        } else {
+            (Outcome::New, self.upload(wanted, &self.details(planned)).await?)
         };
         if earlier != Some(video.id) {
             self.finish_details(planned, outcome, &mut video).await?;
         }
         self.history.add(step, video.id)?;
+        self.history.add(Step::File(file.stamp()), video.id)?;
         Ok(Some(Arrival { outcome, video: Some(video) }))
     }
 
@@ -135,54 +128,6 @@ impl Transfer<'_> {
             video.recorded_at = planned.recorded_at;
         }
         Ok(())
-    }
-
-    /// The caller's video with this file. The whole file is only read if a video has its size and its first part.
-    pub(super) async fn find(
-        &self,
-        file: &SourceFile,
-        start: BlobHash,
-        earlier: Option<VideoId>,
-    ) -> Result<Option<Video>, StepError> {
-        let mut identity = FileIdentity { len_bytes: file.len_bytes, part_hashes: vec![start] };
-        loop {
-            let mut videos = self.patiently(async || self.session.client.find_file(&identity).await).await?.items;
-            videos.retain(|video| Some(video.id) == earlier || video.is_own);
-            // Two rows with their own old ids may have the same file.
-            videos.retain(|video| !self.is_of_table || video.old_id.is_none());
-            if videos.is_empty() || identity.part_hashes.len() > 1 || file.len_bytes <= HASHED_PART_BYTES {
-                return Ok(videos.into_iter().max_by_key(|video| Some(video.id) == earlier));
-            }
-            identity.part_hashes = part_hashes(file, PART_HASHES_MAX)?;
-        }
-    }
-
-    /// Returns true if the video is in the trash. Only the list of deleted videos shows that.
-    async fn is_deleted(&mut self, id: Option<VideoId>) -> Result<bool, StepError> {
-        let Some(id) = id else { return Ok(false) };
-        if self.trash.is_none() {
-            let mut query = VideoQuery { all: true, deleted: true, limit: Some(100), ..VideoQuery::default() };
-            let mut trash = HashSet::new();
-            loop {
-                let page = self.patiently(async || self.session.client.videos(&query).await).await?;
-                trash.extend(page.items.iter().map(|video| video.id));
-                query.cursor = page.next_cursor;
-                if query.cursor.is_none() {
-                    break;
-                }
-            }
-            self.trash = Some(trash);
-        }
-        Ok(self.trash.as_ref().is_some_and(|trash| trash.contains(&id)))
-    }
-
-    /// The history confuses files with the same size and first part, so the video's file must differ in one of them.
-    async fn is_replaced(&self, id: Option<VideoId>, len_bytes: u64, start: BlobHash) -> Result<bool, StepError> {
-        let Some(id) = id else { return Ok(false) };
-        let identity = FileIdentity { len_bytes, part_hashes: vec![start] };
-        let alike = self.patiently(async || self.session.client.find_file(&identity).await).await?.items;
-        let video = self.patiently(async || if_found(self.session.client.video(id).await)).await?;
-        Ok(video.is_some_and(|video| video.original_bytes != len_bytes || (video.can_manage && alike.is_empty())))
     }
 
     pub(super) fn details(&self, planned: &PlannedVideo) -> UploadDetails {
@@ -226,20 +171,4 @@ impl Transfer<'_> {
         }
         Ok(self.history.add(step, video.id)?)
     }
-}
-
-pub(super) fn first_hash(file: &SourceFile) -> Result<BlobHash, StepError> {
-    part_hashes(file, 1)?.pop().ok_or_else(|| StepError::Refused("The file is empty.".to_owned()))
-}
-
-/// The hashes of the first parts of a file.
-fn part_hashes(file: &SourceFile, count_max: usize) -> io::Result<Vec<BlobHash>> {
-    file.read(|content| {
-        let (mut hashes, mut part) = (Vec::new(), Vec::new());
-        while hashes.len() < count_max && content.take(HASHED_PART_BYTES).read_to_end(&mut part)? > 0 {
-            hashes.push(BlobHash::of(&part));
-            part.clear();
-        }
-        Ok(hashes)
-    })
 }

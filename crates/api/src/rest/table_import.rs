@@ -40,6 +40,9 @@ pub struct TableImport {
     /// Treat the rows of permanently deleted videos as new.
     #[serde(default)]
     pub include_deleted: bool,
+    /// Do not trust a fingerprint alone. A known row without `content_hash` is then answered with `needs_content_hash`.
+    #[serde(default)]
+    pub compares_content: bool,
 }
 
 /// A row. Its `old_id` identifies it, or else its `fingerprint`.
@@ -50,6 +53,10 @@ pub struct TableRow {
     pub old_id: Option<String>,
     /// A hash that stands for the file. It must be the same in every run.
     pub fingerprint: Option<BlobHash>,
+    /// Tells files with the same fingerprint apart. Take the BLAKE3 hash of each part of 8 MiB, join them as hexadecimal
+    /// text, and hash that.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub content_hash: Option<BlobHash>,
     /// The private video that the caller has uploaded for this row. It is ignored if the row has a video already.
     pub video_id: Option<VideoId>,
     /// The user name of the owner.
@@ -70,6 +77,12 @@ pub struct TableRow {
 pub struct ImportedRow {
     /// The video. Null if the row has none yet.
     pub video_id: Option<VideoId>,
+    /// True if nothing was done, because only `content_hash` can show that the row is a known one.
+    #[serde(default)]
+    pub needs_content_hash: bool,
+    /// The `content_hash` of the row's file, if the server knows it.
+    #[serde(default)]
+    pub content_hash: Option<BlobHash>,
     /// True if the video is in the trash, or is deleted permanently.
     pub is_deleted: bool,
     /// The visibility that the video has, or would get.

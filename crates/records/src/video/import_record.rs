@@ -14,6 +14,9 @@ const CAPTIONS_MAX: usize = 100;
 pub struct ImportRecord {
     pub old_id: Option<String>,
     pub fingerprint: Option<BlobHash>,
+    /// Stands for all bytes of the row's file.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub content_hash: Option<BlobHash>,
     /// The id of the row's file. Release 0.5.0 has not stored it, and the video's first file counts then.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub file: Option<VideoId>,

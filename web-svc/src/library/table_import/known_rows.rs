@@ -2,7 +2,7 @@
 
 use triton_accounts::Identity;
 use triton_api::{
-    ProblemType, VideoId,
+    BlobHash, ProblemType, VideoId,
     rest::{
         account::Role,
         table_import::{OLD_ID_CHARS_MAX, TableRow},
@@ -16,6 +16,10 @@ use triton_metadata::{
 use triton_records::{ImportRecord, LinkTarget, RecordKey, VideoRecord};
 
 use super::Import;
+use crate::library::videos::duplicates;
+
+const OTHER_FILE: &str = "Another file was imported with this old_id. If you move in from several platforms, give the ids \
+                          of each a prefix. For a better copy of the same video, use `tritonctl video replace`.";
 
 pub(super) enum Known {
     Video(Box<Stored<VideoRecord>>),
@@ -52,6 +56,11 @@ impl Pointer {
 }
 
 impl RowKeys {
+    /// Returns true if an earlier run may have imported the row.
+    pub(super) fn has_candidate(&self) -> bool {
+        self.old_id.iter().chain(&self.file).any(|pointer| pointer.target.is_some())
+    }
+
     /// A change that lets the free keys lead to this video. It conflicts with another run that does the same.
     pub(super) fn leading_to(self, video_id: VideoId) -> Result<Change, JournalError> {
         let mut free = self.old_id.into_iter().chain(self.file).filter(|pointer| pointer.video.is_none());
@@ -73,9 +82,7 @@ impl RowKeys {
         };
         let stored = old_id.progress().and_then(|progress| progress.fingerprint);
         if stored.zip(row.fingerprint).is_some_and(|(stored, sent)| stored != sent) {
-            let detail = "Another file was imported with this old_id. If you move in from several platforms, give the \
-                          ids of each a prefix. For a better copy of the same video, use `tritonctl video replace`.";
-            return Err(ApiError::new(ProblemType::Conflict, detail));
+            return Err(ApiError::new(ProblemType::Conflict, OTHER_FILE));
         }
         if let Some(known) = old_id.known(include_deleted) {
             return Ok(known);
@@ -100,8 +107,31 @@ impl Import<'_> {
             _ => None,
         };
         let old_id = self.pointer(row.old_id.as_deref().map(RecordKey::old_id)).await?;
-        let file = self.pointer(row.fingerprint.map(|hash| RecordKey::imported_file(importer, hash))).await?;
+        let file_key = |hash| RecordKey::imported_file(importer, hash);
+        let mut file = self.pointer(row.fingerprint.map(file_key)).await?;
+        if let Some(content_hash) = row.content_hash {
+            if self.has_other_file(old_id.as_ref(), content_hash).await? {
+                return Err(ApiError::new(ProblemType::Conflict, OTHER_FILE));
+            }
+            // The first file keeps the key of its fingerprint. Others with the same one get the key of their content.
+            let second = self.pointer(Some(file_key(content_hash))).await?;
+            let has_second = second.as_ref().is_some_and(|second| second.target.is_some());
+            if has_second || self.has_other_file(file.as_ref(), content_hash).await? {
+                file = second;
+            }
+        }
         Ok(RowKeys { old_id, file })
+    }
+
+    /// Returns true if the video is known to come from another file. Release 0.5.0 has stored no hash, so its videos
+    /// can only be compared while they have their first file.
+    async fn has_other_file(&self, pointer: Option<&Pointer>, content_hash: BlobHash) -> Result<bool, ApiError> {
+        let Some(video) = pointer.and_then(|pointer| pointer.video.as_ref()) else { return Ok(false) };
+        let mut imported = pointer.and_then(Pointer::progress).and_then(|progress| progress.content_hash);
+        if imported.is_none() && video.value.has_imported_file() {
+            imported = duplicates::content_hash(self.app, &video.value).await?;
+        }
+        Ok(imported.is_some_and(|imported| imported != content_hash))
     }
 
     async fn pointer(&self, key: Option<RecordKey>) -> Result<Option<Pointer>, StoreError> {

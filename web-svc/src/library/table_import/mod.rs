@@ -10,7 +10,7 @@ mod row_steps;
 
 use triton_accounts::{Identity, KnownGroups};
 use triton_api::{
-    ProblemType, VideoId,
+    BlobHash, ProblemType, VideoId,
     rest::{
         table_import::{ImportedRow, TableImport, TableRow},
         video::{VideoState, Visibility},
@@ -26,7 +26,10 @@ use triton_records::VideoRecord;
 use self::{known_rows::Known, named_collections::Titles, row_steps::Draft};
 use crate::{
     app::App,
-    library::access::{Authorized, Own, Permit},
+    library::{
+        access::{Authorized, Own, Permit},
+        videos::duplicates,
+    },
 };
 
 /// One request.
@@ -55,6 +58,10 @@ async fn run(app: &App, caller: &Identity, request: &TableImport) -> Result<Vec<
 impl Import<'_> {
     async fn decide_row(&self, row: &TableRow) -> Result<(ImportedRow, Option<Change>), ApiError> {
         let keys = self.keys_of(row).await?;
+        let has_only_fingerprint = row.fingerprint.is_some() && row.content_hash.is_none();
+        if self.request.compares_content && has_only_fingerprint && keys.has_candidate() {
+            return Ok((ImportedRow { needs_content_hash: true, ..ImportedRow::default() }, None));
+        }
         let stored = match (keys.look_up(row, self.request.include_deleted)?, row.video_id) {
             (Known::Video(stored), _) => *stored,
             (Known::Deleted(id), _) => {
@@ -80,13 +87,28 @@ impl Import<'_> {
         result.captions.clone_from(&progress.captions);
         result.takes_captions = before.has_imported_file();
         result.failure = (video.state == VideoState::Failed).then(|| video.reason.clone().unwrap_or_default());
-        video.import = Some(progress);
+        video.import = Some(progress.clone());
         result.is_changed = video != *before;
-        if self.request.dry_run || !result.is_changed {
+        progress.content_hash = self.content_hash_of(row, before).await?;
+        result.content_hash = progress.content_hash;
+        video.import = Some(progress);
+        if self.request.dry_run || video == *before {
             return Ok((result, None));
         }
         let change = keys.leading_to(video.id)?.put_video(&self.app.store, &stored, &mut video).await?;
         Ok((result, Some(change)))
+    }
+
+    /// The hash that the video keeps for the file of its row.
+    async fn content_hash_of(&self, row: &TableRow, video: &VideoRecord) -> Result<Option<BlobHash>, ApiError> {
+        if let Some(import) = &video.import {
+            return Ok(import.content_hash.or(row.content_hash));
+        }
+        let stored = duplicates::content_hash(self.app, video).await?;
+        if stored.zip(row.content_hash).is_some_and(|(stored, sent)| stored != sent) {
+            return Err(ApiError::new(ProblemType::Conflict, "This video has another file than the row."));
+        }
+        Ok(stored)
     }
 
     /// The video that the caller names for a new row.

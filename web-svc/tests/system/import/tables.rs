@@ -6,7 +6,7 @@ use reqwest::Method;
 use serde_json::json;
 
 use super::shell::{SRT, Shell, assert_fields, assert_remark, entry, id, languages, new_videos, texts};
-use crate::support::callers::PASSWORD;
+use crate::support::{callers::PASSWORD, test_app::TestApp};
 
 const TABLE: &str = "file;title;owner;collection;groups;captions;old_id\n\
                      1.mp4;Cells;owner;Biology;7b;1.de.srt;007\n\
@@ -91,4 +91,73 @@ async fn dry_run_of_an_archive_writes_a_table_that_imports_it() {
     shell.run(&["import", &table], 0);
     assert_eq!(texts(&shell.videos().await, "title"), ["=1+1", "Sea"]);
     assert_eq!(languages(&shell.video("Sea").await), ["en"]);
+}
+
+/// Clips of one size that differ only in the middle.
+fn clips_with_equal_ends(shell: &Shell) -> [Vec<u8>; 2] {
+    const PADDING_BYTES: u32 = 200_000;
+    let clip = shell.clip(1);
+    [1, 2].map(|mark| {
+        let mut padding = [&PADDING_BYTES.to_be_bytes()[..], b"free"].concat();
+        padding.resize(PADDING_BYTES as usize, 0);
+        padding[100_000] = mark;
+        [clip.clone(), padding].concat()
+    })
+}
+
+#[tokio::test]
+async fn files_that_differ_only_in_the_middle_become_two_videos() {
+    let shell = Shell::start().await;
+    let [first, second] = clips_with_equal_ends(&shell);
+    shell.write("1.mp4", &first);
+    let import = ["import", &shell.write("videos.csv", "file\n1.mp4")];
+    assert_eq!(new_videos(&shell.json(&import, 0)), 1);
+    shell.write("1.mp4", &second);
+    assert_eq!(new_videos(&shell.json(&import, 0)), 1);
+
+    shell.write("2.mp4", &first);
+    shell.write("videos.csv", "file\n1.mp4\n2.mp4");
+    fs::remove_dir_all(shell.path("state")).unwrap();
+    let report = shell.json(&import, 0);
+    assert_eq!(texts(report["videos"].as_array().unwrap(), "outcome"), ["present", "present"]);
+    assert_ne!(report["videos"][0]["id"], report["videos"][1]["id"]);
+}
+
+#[tokio::test]
+async fn old_id_refuses_a_file_that_differs_only_in_the_middle() {
+    let shell = Shell::start().await;
+    let [first, second] = clips_with_equal_ends(&shell);
+    shell.write("1.mp4", first);
+    let import = ["import", &shell.write("videos.csv", "file,old_id\n1.mp4,7")];
+    shell.run(&import, 0);
+    shell.write("1.mp4", second);
+    assert_remark(&shell.json(&import, 1), "row 2", "Another file was imported with this old_id");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn row_does_not_share_a_later_file() {
+    let shell = Shell::of(TestApp::start(&[]).await);
+    let import = ["import", &write_table(&shell, "file,title\n1.mp4,Cells")];
+    shell.run(&import, 0);
+    let video = shell.video("Cells").await;
+    shell.me.ready(id(&video)).await;
+    shell.run(&["video", "replace", id(&video), &shell.path("2.mp4")], 0);
+    shell.me.ready(id(&video)).await;
+    shell.write("videos.csv", "file,title,visibility\n1.mp4,Cells,public");
+    assert_remark(&shell.json(&import, 0), "row 2", "the row no longer applies");
+    assert_eq!(shell.video("Cells").await["visibility"], "private");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn replaced_file_does_not_return_without_the_records_of_an_import() {
+    let shell = Shell::of(TestApp::start(&[]).await);
+    let table = write_table(&shell, "file,visibility\n1.mp4,public");
+    let video = shell.json(&["video", "upload", &shell.path("1.mp4")], 0);
+    shell.me.ready(id(&video)).await;
+    shell.run(&["video", "replace", id(&video), &shell.path("2.mp4")], 0);
+    shell.me.ready(id(&video)).await;
+    for path in [table, shell.path("1.mp4")] {
+        assert_remark(&shell.json(&["import", &path], 0), "1.mp4", "Its video has another file now");
+    }
+    assert_eq!(shell.videos().await.len(), 1);
 }
