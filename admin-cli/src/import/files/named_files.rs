@@ -34,6 +34,12 @@ impl NamedFiles {
             || SourceFile { path: PathBuf::new(), ..SourceFile::new(cell.replace('\\', "/").into(), 0, None) };
         let found = self.find(cell, remarks).unwrap_or_else(missing);
         let file = SourceFile { shown_path: format!("row {row}: {cell:.200}"), ..found };
+        if !file.exists() && names_windows_drive(unquoted(cell)) {
+            remarks.note(
+                &file,
+                "Its path names a drive or a server of Windows. Remove the part before the table's folder.",
+            );
+        }
         let climbs = file.path.components().any(|part| part == Component::ParentDir);
         if file.exists() && (climbs || !file.path.starts_with(&self.base)) {
             remarks
@@ -46,7 +52,7 @@ impl NamedFiles {
         if let Some(file) = plain_file(self.base.join(cell)) {
             return Some(file);
         }
-        let relative = PathBuf::from(cell.replace('\\', "/"));
+        let relative = PathBuf::from(unquoted(cell).replace('\\', "/"));
         let mut parts = relative.components();
         let mut path = self.base.clone();
         while let Some(part) = parts.next() {
@@ -85,6 +91,15 @@ impl SourceFile {
     pub fn exists(&self) -> bool {
         !self.path.as_os_str().is_empty()
     }
+}
+
+/// "Copy as path" in Windows adds quotation marks.
+fn unquoted(cell: &str) -> &str {
+    cell.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')).unwrap_or(cell)
+}
+
+fn names_windows_drive(path: &str) -> bool {
+    matches!(path.as_bytes(), [b'a'..=b'z' | b'A'..=b'Z', b':', b'\\' | b'/', ..] | [b'\\', b'\\', ..])
 }
 
 fn plain_file(path: PathBuf) -> Option<SourceFile> {

@@ -161,3 +161,12 @@ async fn replaced_file_does_not_return_without_the_records_of_an_import() {
     }
     assert_eq!(shell.videos().await.len(), 1);
 }
+
+#[tokio::test]
+async fn path_from_windows_loses_its_quotes_and_a_drive_gets_a_remark() {
+    let shell = Shell::start().await;
+    let table = write_table(&shell, "file\n\"\"\"1.mp4\"\"\"\n\"\"\"D:\\Videos\\2.mp4\"\"\"");
+    let report = shell.json(&["import", &table, "--dry-run"], 1);
+    assert_eq!(new_videos(&report), 1);
+    assert_remark(&report, "row 3", "names a drive");
+}
