@@ -5,7 +5,9 @@ use std::borrow::Cow;
 use encoding_rs::{Encoding, UTF_16BE, UTF_16LE};
 use unicode_normalization::UnicodeNormalization as _;
 
-use crate::{legacy_encodings, visible_form};
+use crate::{date_words, legacy_encodings, visible_form};
+
+const TRUTH_VALUES: [&str; 8] = ["true", "false", "wahr", "falsch", "vrai", "faux", "verdadero", "falso"];
 
 /// Decodes UTF-8, UTF-16 or an older Western encoding, and ends all lines with `\n`.
 pub(crate) fn decode(file: &[u8]) -> String {
@@ -69,17 +71,14 @@ pub fn write(text: &str) -> Cow<'_, str> {
 
 /// Returns true if a spreadsheet would read a formula, a number, a date or a truth value.
 fn is_not_text(text: &str) -> bool {
-    const MONTHS: &str = "jan feb mar mär apr may mai jun jul aug sep sept oct okt nov dec dez march märz april june \
-                          juni july juli august";
     let text = text.trim_start_matches('\'').trim().to_lowercase();
-    let is_of_number = |word: &str| {
-        let is_exponent = word == "e" && text.ends_with(|letter: char| letter.is_ascii_digit());
-        word.is_empty() || is_exponent || matches!(word, "am" | "pm") || MONTHS.split(' ').any(|month| month == word)
-    };
-    let has_digit = text.contains(|letter: char| letter.is_ascii_digit());
+    let is_exponent = |word: &str| word == "e" && text.ends_with(|letter: char| letter.is_ascii_digit());
+    let words = text.split(|letter: char| !letter.is_alphabetic()).filter(|word| !word.is_empty());
+    let words: Vec<&str> = words.filter(|word| !is_exponent(word)).collect();
+    let numbers = text.split(|letter: char| !letter.is_ascii_digit()).filter(|digits| !digits.is_empty()).count();
     text.starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠'])
-        || matches!(text.as_str(), "true" | "false" | "wahr" | "falsch")
-        || (has_digit && text.split(|letter: char| !letter.is_alphabetic()).all(is_of_number))
+        || TRUTH_VALUES.contains(&text.as_str())
+        || (numbers > 0 && date_words::may_form_date(&words, numbers))
 }
 
 #[cfg(test)]
@@ -97,6 +96,17 @@ mod tests {
             assert_eq!(read(text), text);
         }
         assert_eq!(read("=\"007\""), "007");
+    }
+
+    #[test]
+    fn dates_in_all_languages_stay_text() {
+        for text in ["September 2024", "1. Jänner", "14 févr. 2024", "3 de mayo de 2024", "Monday, 1 July", "VRAI"] {
+            assert_eq!(write(text), format!("'{text}"));
+            assert_eq!(read(&write(text)), text);
+        }
+        for text in ["7a", "mo2", "Summer 2019", "September", "March of 1000 drums"] {
+            assert_eq!(write(text), text);
+        }
     }
 
     #[test]

@@ -2,6 +2,7 @@
 //! header. The imports of people and of videos give the columns their meaning.
 
 pub mod cell_text;
+mod date_words;
 mod invisible_characters;
 mod legacy_encodings;
 
