@@ -33,11 +33,13 @@ impl Kind {
     }
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Reference {
     Id(String),
     /// The secret of a guest link or hand-in link. Only the server knows the id.
     Secret(String),
+    /// The id of a video on a former platform, escaped as in its address.
+    OldId(String),
 }
 
 /// Reads an id or a link. The host does not matter, because a site can have several names.
@@ -73,6 +75,7 @@ fn subject(path: &[&str]) -> Option<(Kind, Reference)> {
     match path {
         ["lti", "c", course, page @ ..] => subject(page).or_else(|| id(Kind::Collection, course)),
         ["v" | "videos" | "uploads" | "media", name, ..] | ["embed", name] => id(Kind::Video, name),
+        ["old", old_id @ ..] if !old_id.is_empty() => Some((Kind::Video, Reference::OldId(old_id.join("/")))),
         ["c" | "collections", name, ..] => id(Kind::Collection, name),
         ["live" | "streams", name, ..] => id(Kind::Stream, name),
         ["platforms", name, ..] => id(Kind::Platform, name),

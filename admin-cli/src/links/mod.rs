@@ -1,7 +1,7 @@
 //! Lets every argument that takes an id also take a link.
 //!
-//! Only the server knows the id behind a guest link, and only the arguments name the server. So the first parse
-//! collects the guest links, and a second one inserts their ids.
+//! Only the server knows the id behind a guest link or an old address, and only the arguments name the server. So the first parse
+//! collects these links, and a second one inserts their ids.
 
 pub mod address;
 
@@ -27,8 +27,8 @@ const PLACEHOLDER: &str = "AAAAAAAAAAAAAAAAAAAAAA";
 
 #[derive(Debug, Default)]
 struct Found {
-    /// The id for each secret. Collections and streams come before their links.
-    secrets: BTreeMap<(Kind, String), String>,
+    /// The id for each link that hides it. Collections and streams come before their links.
+    hidden: BTreeMap<(Kind, Reference), String>,
     /// The last id of each kind.
     ids: BTreeMap<Kind, String>,
 }
@@ -54,17 +54,25 @@ impl Links {
         })
     }
 
-    /// Asks the server about the guest links. Returns true if the arguments must be parsed again.
+    /// Asks the server about the links without an id. Returns true if the arguments must be parsed again.
     pub(crate) async fn resolve(&self, client: &WebClient) -> Result<bool, Failure> {
-        let secrets: Vec<_> = self.found().secrets.keys().cloned().collect();
-        for (kind, secret) in &secrets {
-            let id = self.look_up(client, *kind, secret).await?.ok_or_else(|| {
-                Failure::NotFound("The link has ended, or belongs to another collection, stream or server.".to_owned())
-            })?;
+        let hidden: Vec<_> = self.found().hidden.keys().cloned().collect();
+        for (kind, reference) in &hidden {
+            let not_found = |text: &str| Failure::NotFound(text.to_owned());
+            let id = match reference {
+                Reference::Id(id) => id.clone(),
+                Reference::Secret(secret) => self.look_up(client, *kind, secret).await?.ok_or_else(|| {
+                    not_found("The link has ended, or belongs to another collection, stream or server.")
+                })?,
+                Reference::OldId(old_id) => {
+                    let id = client.video_of_old_id(old_id).await?;
+                    id.ok_or_else(|| not_found("No video that you may find has this old address."))?.to_string()
+                }
+            };
             self.found().ids.insert(*kind, id.clone());
-            self.found().secrets.insert((*kind, secret.clone()), id);
+            self.found().hidden.insert((*kind, reference.clone()), id);
         }
-        Ok(!secrets.is_empty())
+        Ok(!hidden.is_empty())
     }
 
     fn accept<Id>(&self, arg: Arg, kind: Kind) -> Arg
@@ -81,9 +89,7 @@ impl Links {
     fn id_in(&self, text: &str, kind: Kind) -> Result<String, String> {
         let id = match address::parse(text, kind)? {
             Reference::Id(id) => id,
-            Reference::Secret(secret) => {
-                self.found().secrets.entry((kind, secret)).or_insert_with(|| PLACEHOLDER.to_owned()).clone()
-            }
+            hidden => self.found().hidden.entry((kind, hidden)).or_insert_with(|| PLACEHOLDER.to_owned()).clone(),
         };
         self.found().ids.insert(kind, id.clone());
         Ok(id)

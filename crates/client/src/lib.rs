@@ -232,6 +232,16 @@ impl Caller {
 
     /// Signs and sends a request. Returns an error for every status other than 2xx.
     pub(crate) async fn send(&self, url: &str, request: RequestBuilder) -> Result<Response, ClientError> {
+        let response = self.exchange(url, request).await?;
+        if response.status().is_success() {
+            return Ok(response);
+        }
+        let headers = response.headers().clone();
+        Err(error_of(url, &headers, response.status(), response.bytes_stream()).await)
+    }
+
+    /// Like [`Self::send`], but returns the response with any status.
+    pub(crate) async fn exchange(&self, url: &str, request: RequestBuilder) -> Result<Response, ClientError> {
         let mut request = request.build().map_err(|error| ClientError::transport(url, &error))?;
         let (mut repeats, mut has_learned) = (0, false);
         let response = loop {
@@ -256,11 +266,7 @@ impl Caller {
             *spare.timeout_mut() = spare.timeout().map(|limit| limit.saturating_sub(sent_at.elapsed()));
             request = spare;
         };
-        if response.status().is_success() {
-            return Ok(response);
-        }
-        let headers = response.headers().clone();
-        Err(error_of(url, &headers, response.status(), response.bytes_stream()).await)
+        Ok(response)
     }
 
     /// The server may have carried out the request. A node gives the same answer to a second PUT or DELETE, unlike a web service.

@@ -1,7 +1,10 @@
 //! The calls of the web service for collections, and for many videos at once.
 
 use bytes::Bytes;
-use http::{Method, header::CONTENT_DISPOSITION};
+use http::{
+    Method, StatusCode,
+    header::{CONTENT_DISPOSITION, LOCATION},
+};
 use percent_encoding::percent_decode_str;
 use reqwest::Response;
 use triton_api::{
@@ -179,6 +182,19 @@ impl WebClient {
     /// The videos that the person has watched last.
     pub async fn watch_history(&self) -> Result<Page<WatchedVideo>, ClientError> {
         self.get(viewing::route::HISTORY).await
+    }
+
+    /// The video to which an old address leads the caller. `old_id` is escaped as in that address.
+    pub async fn video_of_old_id(&self, old_id: &str) -> Result<Option<VideoId>, ClientError> {
+        let url = format!("{}{}", self.origin, table_import::route::OLD_ADDRESS.replace("{*old_id}", old_id));
+        let request = self.caller.request(Method::GET, &url).timeout(super::web_client::ANSWER_TIMEOUT);
+        let response = self.caller.exchange(&url, request).await?;
+        if response.status() == StatusCode::NOT_FOUND {
+            return Ok(None);
+        }
+        let location = response.headers().get(LOCATION).and_then(|location| location.to_str().ok());
+        let id = location.and_then(|location| location.strip_prefix("/v/")?.parse().ok());
+        id.map(Some).ok_or(ClientError::Unexpected { url, status: response.status() })
     }
 
     /// The videos with a file.

@@ -25,3 +25,13 @@ async fn guest_link_names_itself_and_its_collection_or_stream() {
         assert!(shell.run(&[kind, "show", kept], 0).contains(id(&shared)));
     }
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn video_is_found_by_its_old_address() {
+    let shell = Shell::start().await;
+    shell.write("1.mp4", shell.clip(1));
+    let report = shell.json(&["import", &shell.write("videos.csv", "file,old_id\n1.mp4,w/a b")], 0);
+    let shown = shell.json(&["video", "show", "https://videos.example.org/old/w%2Fa%20b?t=3"], 0);
+    assert_eq!(id(&shown), id(&report["videos"][0]));
+    shell.run(&["video", "show", "https://videos.example.org/old/unknown"], 3);
+}
