@@ -1,7 +1,7 @@
 //! `tritonctl import`: folders, tables, and the exports of other platforms.
 //!
 //! `files` lists what the paths contain, `formats` turns that into a plan, and `transfer` carries the plan out.
-//! `by_table` reads a table, which names its own files.
+//! `by_table` reads a table, which names its own files. `watch` repeats the import of folders as files arrive.
 
 pub mod by_table;
 pub mod files;
@@ -9,8 +9,12 @@ pub mod formats;
 pub mod plan;
 mod report;
 pub mod transfer;
+mod watch;
 
-use std::path::{Path, PathBuf};
+use std::{
+    path::{Path, PathBuf},
+    time::Duration,
+};
 
 use clap::Args;
 use triton_api::{Language, rest::video::Visibility};
@@ -45,11 +49,20 @@ pub(crate) struct ImportArguments {
     /// For a table, also upload the videos that were permanently deleted after an earlier run
     #[arg(long)]
     include_deleted: bool,
+    /// Keep running, and import each file of the folders once it is complete
+    #[arg(long, conflicts_with_all = ["dry_run", "addresses", "include_deleted"])]
+    watch: bool,
+    /// With --watch, the time for which a file must not change. It has to be longer than any pause of the writer
+    #[arg(long, value_name = "SECONDS", default_value_t = 60, requires = "watch", value_parser = clap::value_parser!(u64).range(1..=86_400))]
+    settle_seconds: u64,
 }
 
 pub(crate) async fn run(session: &Session, arguments: ImportArguments) -> Result<(), Failure> {
     let language = arguments.language.clone().unwrap_or_else(Language::undetermined);
     let defaults = Defaults { visibility: Visibility::from(arguments.visibility), language };
+    if arguments.watch {
+        return watch::run(session, &arguments.paths, Duration::from_secs(arguments.settle_seconds), &defaults).await;
+    }
     let report = Report { dry_run: arguments.dry_run, ..Report::default() };
     match arguments.paths.as_slice() {
         [path] if by_table::is_table(path) => import_table(session, path, &arguments, &defaults, report).await,

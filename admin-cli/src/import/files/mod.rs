@@ -29,6 +29,7 @@ use self::archive::Archive;
 pub(super) use self::{
     named_files::NamedFiles,
     skipped::{IGNORE_FILES, Skipped},
+    walk::{find, unpacked},
 };
 use crate::quantities::bytes;
 pub use walk::list;

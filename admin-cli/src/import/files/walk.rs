@@ -19,21 +19,39 @@ const FILES_MAX: usize = 200_000;
 
 /// All files in natural order: `2.mp4` comes before `10.mp4`.
 pub fn list(paths: &[PathBuf], remarks: &mut Remarks) -> Result<Vec<SourceFile>, Failure> {
+    let found = find(paths, remarks)?;
+    unpacked(found, remarks)
+}
+
+/// The files on the disk, in any order. It opens none of them.
+pub(in crate::import) fn find(paths: &[PathBuf], remarks: &mut Remarks) -> Result<Vec<SourceFile>, Failure> {
     let mut walk = Walk { files: Vec::new(), seen: HashSet::new(), remarks };
     for path in paths {
         let unreadable = |error| Failure::Usage(format!("Cannot read {}: {error}.", path.display()));
         walk.add_argument(&path.canonicalize().map_err(unreadable)?).map_err(unreadable)?;
-        if walk.files.len() > FILES_MAX {
-            return Err(Failure::Usage(format!(
-                "There are more than {FILES_MAX} files. Import fewer folders at once."
-            )));
+        check_count(&walk.files)?;
+    }
+    Ok(walk.files)
+}
+
+/// Replaces each ZIP file by its content, and puts all files into their natural order.
+pub(in crate::import) fn unpacked(found: Vec<SourceFile>, remarks: &mut Remarks) -> Result<Vec<SourceFile>, Failure> {
+    let mut files = Vec::new();
+    for file in found {
+        if !file.has_extension("zip") {
+            files.push(file);
+            continue;
         }
+        match archive::list(&file.path, remarks) {
+            Ok(content) => files.extend(content),
+            Err(error) => remarks.unreadable(file, error),
+        }
+        check_count(&files)?;
     }
     let mut preferences = CollatorPreferences::default();
     preferences.numeric_ordering = Some(CollationNumericOrdering::True);
     let collator = CollatorBorrowed::try_new(preferences, CollatorOptions::default())
         .map_err(|error| Failure::Failed(format!("Cannot sort the files: {error}.")))?;
-    let mut files = walk.files;
     files.sort_by(|a, b| {
         let by_folder = collator.compare(&a.folder().to_string_lossy(), &b.folder().to_string_lossy());
         by_folder
@@ -41,6 +59,13 @@ pub fn list(paths: &[PathBuf], remarks: &mut Remarks) -> Result<Vec<SourceFile>,
             .then_with(|| a.path.cmp(&b.path))
     });
     Ok(files)
+}
+
+fn check_count(files: &[SourceFile]) -> Result<(), Failure> {
+    if files.len() > FILES_MAX {
+        return Err(Failure::Usage(format!("There are more than {FILES_MAX} files. Import fewer folders at once.")));
+    }
+    Ok(())
 }
 
 struct Walk<'a> {
@@ -93,7 +118,12 @@ impl Walk<'_> {
     fn add_entries(&mut self, folder: &Path, root: &Arc<Path>, folders: &mut Vec<PathBuf>) -> io::Result<()> {
         for entry in fs::read_dir(folder)? {
             let entry = entry?;
-            let (path, metadata) = (entry.path(), entry.metadata()?);
+            let path = entry.path();
+            let metadata = match entry.metadata() {
+                // A recorder has just renamed or deleted it.
+                Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
+                metadata => metadata?,
+            };
             if let Some(skipped) = Skipped::of(&name_of(&path)) {
                 skipped.note(path.display(), self.remarks);
                 continue;
@@ -110,15 +140,8 @@ impl Walk<'_> {
     }
 
     fn add_file(&mut self, file: SourceFile) {
-        if !self.seen.insert(file.path.clone()) {
-            return;
-        }
-        if !file.has_extension("zip") {
-            return self.files.push(file);
-        }
-        match archive::list(&file.path, self.remarks) {
-            Ok(files) => self.files.extend(files),
-            Err(error) => self.remarks.unreadable(file, error),
+        if self.seen.insert(file.path.clone()) {
+            self.files.push(file);
         }
     }
 }

@@ -24,6 +24,8 @@ pub(super) enum Step<'a> {
     File(BlobHash),
     /// The file with this stamp was read completely. The result is the hash of its content.
     Content(BlobHash),
+    /// A watched folder has had a video in this state, and its import is complete.
+    Watched(BlobHash),
     Captions(VideoId, &'a Language),
     /// The playlist with this key has become a collection.
     Collection(&'a str),
@@ -37,6 +39,7 @@ impl Step<'_> {
             Self::Upload(len_bytes, start) => format!("upload/{len_bytes}/{start}"),
             Self::File(stamp) => format!("file/{stamp}"),
             Self::Content(stamp) => format!("content/{stamp}"),
+            Self::Watched(state) => format!("watched/{state}"),
             Self::Captions(video, language) => format!("captions/{video}/{language}"),
             Self::Collection(playlist) => format!("collection/{}", BlobHash::of(playlist.as_bytes())),
             Self::Place(playlist, video) => format!("place/{}/{video}", BlobHash::of(playlist.as_bytes())),

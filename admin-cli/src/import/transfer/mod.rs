@@ -7,6 +7,7 @@ mod scopes;
 mod sending;
 pub(super) mod table_rows;
 mod videos;
+pub(super) mod watched_videos;
 
 use std::{collections::HashSet, time::Duration};
 
@@ -41,9 +42,9 @@ struct Transfer<'a> {
 pub(super) async fn run(session: &Session, plan: &Plan, report: &mut Report) -> Result<(), Failure> {
     let total_bytes = plan.videos.iter().map(|video| video.file.len_bytes).sum();
     let mut transfer = Transfer::open(session, total_bytes, report).await?;
-    let result = transfer.run(plan).await;
+    let result = transfer.run(plan, &(0..plan.videos.len()).collect::<Vec<_>>()).await;
     transfer.bar.finish_and_clear();
-    result
+    result.map(drop)
 }
 
 impl<'a> Transfer<'a> {
@@ -55,15 +56,23 @@ impl<'a> Transfer<'a> {
         Ok(Self { session, user, can_manage: true, is_of_table: false, history, trash: None, report, bar })
     }
 
-    async fn run(&mut self, plan: &Plan) -> Result<(), Failure> {
+    /// Imports the videos of the plan with these indexes. Returns the indexes of those that were refused.
+    async fn run(&mut self, plan: &Plan, indexes: &[usize]) -> Result<Vec<usize>, Failure> {
         let needs_manage = plan.playlists.iter().any(|playlist| !playlist.videos.is_empty())
             || plan.videos.iter().any(|video| video.downloads_off || !video.captions.is_empty());
         self.check_scopes(needs_manage).await?;
-        let (mut arrivals, mut done_bytes) = (Vec::new(), 0);
-        for (index, video) in plan.videos.iter().enumerate() {
-            let count = format!("{} of {}", index + 1, plan.videos.len());
+        let mut arrivals: Vec<_> = plan.videos.iter().map(|_| None).collect();
+        let mut refused = Vec::new();
+        let mut done_bytes = 0;
+        for (number, &index) in (1..).zip(indexes) {
+            let video = &plan.videos[index];
+            let count = format!("{number} of {}", indexes.len());
             self.bar.set_message(count.clone());
+            let remarks_before = self.report.remarks.0.len();
             let arrival = self.import_video(video).await?;
+            if self.report.remarks.0[remarks_before..].iter().any(|remark| remark.is_error) {
+                refused.push(index);
+            }
             done_bytes += video.file.len_bytes;
             self.bar.set_position(done_bytes);
             let outcome = match arrival.as_ref().map(|arrival| arrival.outcome) {
@@ -74,9 +83,10 @@ impl<'a> Transfer<'a> {
             if !self.report.dry_run {
                 self.note(&format!("{count} {outcome}: {}", plain(&video.title)));
             }
-            arrivals.push(arrival);
+            arrivals[index] = arrival;
         }
-        self.import_playlists(plan, &arrivals).await
+        self.import_playlists(plan, &arrivals).await?;
+        Ok(refused)
     }
 
     fn note(&self, text: &str) {

@@ -9,3 +9,4 @@ mod repetition;
 mod shell;
 mod tables;
 mod takeout;
+mod watched_folder;

@@ -1,0 +1,52 @@
+//! Imports the videos of a watched folder that the history does not know yet.
+
+use triton_api::BlobHash;
+
+use super::{Transfer, history::Step};
+use crate::{
+    connection::Session,
+    failure::Failure,
+    import::{
+        plan::{Plan, PlannedVideo},
+        report::Report,
+    },
+};
+
+/// The history is written after this many videos, so that a restart in a large folder loses little work.
+const BATCH_VIDEOS_MAX: usize = 100;
+
+/// Imports those of the `ready` videos of the plan that are new or have changed. Returns the refused ones.
+pub(in crate::import) async fn run(
+    session: &Session,
+    plan: &Plan,
+    mut ready: Vec<usize>,
+    report: &mut Report,
+) -> Result<Vec<usize>, Failure> {
+    let mut transfer = Transfer::open(session, 0, report).await?;
+    let step_of = |index: usize| Step::Watched(state_of(&plan.videos[index]));
+    ready.retain(|index| !transfer.history.has(step_of(*index)));
+    let mut refused = Vec::new();
+    let result = async {
+        for batch in ready.chunks(BATCH_VIDEOS_MAX) {
+            transfer.bar.set_length(batch.iter().map(|index| plan.videos[*index].file.len_bytes).sum());
+            refused.extend(transfer.run(plan, batch).await?);
+            for index in batch.iter().filter(|index| !refused.contains(index)) {
+                transfer.history.add(step_of(*index), "done")?;
+            }
+        }
+        Ok(())
+    };
+    let result = result.await;
+    transfer.bar.finish_and_clear();
+    result.map(|()| refused)
+}
+
+/// Stands for the files of a video. New permissions do not change it, because deleted videos would then come back.
+pub(in crate::import) fn state_of(video: &PlannedVideo) -> BlobHash {
+    let mut state = Vec::new();
+    for file in std::iter::once(&video.file).chain(video.captions.iter().map(|caption| &caption.file)) {
+        state.extend(file.location().as_os_str().as_encoded_bytes());
+        state.extend(format!("\0{} {:?}\0", file.len_bytes, file.times.modified).as_bytes());
+    }
+    BlobHash::of(&state)
+}
