@@ -81,6 +81,7 @@ impl Media {
             transcription,
             broadcast: self.broadcast.take(),
             former_versions: std::mem::take(&mut self.former_versions),
+            played_lengths: std::mem::take(&mut self.played_lengths),
             slides: self.slides.take(),
             slides_hidden,
             reason: None,

@@ -122,6 +122,7 @@ impl Media {
         }
         self.mend_unnoted_edits();
         let version = self.playing_record();
+        let length = self.playing_length(now);
         match event {
             Event::Received(len_bytes) => {
                 require(self.state == VideoState::Uploading, LATE)?;
@@ -205,6 +206,7 @@ impl Media {
         }
         self.settle_broadcast();
         self.remember_version(version);
+        self.remember_length(length);
         Ok(self)
     }
 

@@ -56,12 +56,6 @@ impl Media {
         self.file_in_work().watch_again || self.file_changes.iter().any(|change| change.number.edition > 1)
     }
 
-    /// The length of a generation that was playing when its file was replaced.
-    pub fn former_duration_ms(&self, generation: Generation) -> Option<u64> {
-        let mut former = self.former_files.iter().flat_map(|former| &former.published);
-        former.find(|published| published.generation == generation).map(|published| published.duration_ms)
-    }
-
     /// Numbers the file that the current generation has just made the original.
     pub(super) fn number_new_file(&mut self) {
         let highest = self.file_changes.iter().map(|change| change.number.version).max().unwrap_or(1);

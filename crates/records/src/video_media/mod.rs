@@ -23,6 +23,7 @@ mod event;
 mod file_numbers;
 mod former_file;
 mod moved_captions;
+mod played_lengths;
 mod reach;
 mod recovery;
 mod slides_record;
@@ -130,6 +131,8 @@ pub struct Media {
     /// The generations that have played before, the latest last. Open pages still send their times.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     former_versions: Vec<versions::VersionRecord>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    played_lengths: Vec<played_lengths::PlayedLength>,
     /// The name of the note that tells a recovery about the edits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     note: Option<String>,

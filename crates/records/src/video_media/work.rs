@@ -55,6 +55,7 @@ impl Media {
             switches: Vec::new(),
             file_changes: Vec::new(),
             former_versions: Vec::new(),
+            played_lengths: Vec::new(),
             note: None,
         }
     }

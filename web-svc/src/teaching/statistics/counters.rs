@@ -39,7 +39,7 @@ impl Counters {
     pub fn of_report(video: &VideoRecord, played: &Played, is_new_viewer: bool, today: Date) -> Self {
         Self {
             periods: Periods::of_day(today, played.begins_view.into(), played.total_ms()),
-            curve: Some(Curve::of_report(video, played, is_new_viewer)),
+            curve: (!played.is_of_other_version).then(|| Curve::of_report(video, played, is_new_viewer)),
             ..Self::default()
         }
     }

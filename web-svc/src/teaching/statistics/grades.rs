@@ -160,7 +160,7 @@ pub(crate) fn record(
     report: &PlayReport,
     generation: Option<Generation>,
 ) -> Result<(), ApiError> {
-    let parts = attendance::parts_of(&Played::as_seen(video, report, generation)?);
+    let parts = attendance::parts_of(&Played::checked(video, report, generation)?);
     app.reports.pending.check_room()?;
     for grade in grades {
         let needs_check = report.begins_view && grade.grading.is_readable;

@@ -64,6 +64,8 @@ pub struct Played {
     pub ranges_ms: Vec<Range<u64>>,
     /// The length of the video as viewers see it.
     pub duration_ms: u64,
+    /// True if the ranges and the length are those of a version that does not fit the one that plays.
+    pub is_of_other_version: bool,
 }
 
 impl Played {
@@ -75,18 +77,18 @@ impl Played {
             let detail = format!("A report needs 1 to {REPORT_RANGES_MAX} ranges, and each must end after its start.");
             return Err(ApiError::new(ProblemType::Unprocessable, detail));
         }
+        let ranges_ms = played.iter().map(|part| part.start_ms..part.end_ms);
+        let begins_view = *begins_view;
+        // The times of another file, or of a forgotten cut, cannot be converted to those that play now.
+        let former = generation.filter(|_| video.version(generation).is_err());
+        if let Some(duration_ms) = former.and_then(|former| video.former_duration_ms(former)) {
+            let ranges_ms = ranges_ms.map(|range| range.start.min(duration_ms)..range.end.min(duration_ms)).collect();
+            return Ok(Self { begins_view, ranges_ms, duration_ms, is_of_other_version: true });
+        }
         let version = video.watched_version(generation);
-        let ranges_ms = played.iter().flat_map(|part| version.playing_ranges(part.start_ms..part.end_ms));
-        let ranges_ms = ranges_ms.map(|range| range.start.min(duration_ms)..range.end.min(duration_ms));
-        Ok(Self { begins_view: *begins_view, ranges_ms: ranges_ms.collect(), duration_ms })
-    }
-
-    /// Like [`Self::checked`], but measures a late report about a former file by the length of that file.
-    fn as_seen(video: &VideoRecord, report: &PlayReport, generation: Option<Generation>) -> Result<Self, ApiError> {
-        let played = Self::checked(video, report, generation)?;
-        let Some(duration_ms) = generation.and_then(|named| video.former_duration_ms(named)) else { return Ok(played) };
-        let ranges_ms = report.played.iter().map(|part| part.start_ms.min(duration_ms)..part.end_ms.min(duration_ms));
-        Ok(Self { ranges_ms: ranges_ms.collect(), duration_ms, ..played })
+        let ranges_ms = ranges_ms.flat_map(|range| version.playing_ranges(range));
+        let ranges_ms = ranges_ms.map(|range| range.start.min(duration_ms)..range.end.min(duration_ms)).collect();
+        Ok(Self { begins_view, ranges_ms, duration_ms, is_of_other_version: false })
     }
 
     fn total_ms(&self) -> u64 {

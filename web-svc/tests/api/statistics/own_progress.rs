@@ -119,3 +119,14 @@ async fn former_file_does_not_count_while_people_must_watch_again() {
     course.tritonctl(&format!("video files VIDEO --restore {former}")).await;
     assert_eq!(course.share(viewer).await, json!([100, 1, null]));
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn late_report_keeps_its_share_after_the_former_file_is_deleted() {
+    let course = Course::with_attendance().await;
+    let owner = &course.people.owner;
+    course.replace_with_one_second("--no-wait").await;
+    let former = text(&owner.json(&course.video).await["files"]["former"][0]["id"]);
+    course.tritonctl(&format!("video files VIDEO --delete {former}")).await;
+    course.report_first_file(&course.people.viewer, [0, 3000]).await;
+    assert_eq!(course.share(&course.people.viewer).await, json!([30, 1, null]));
+}

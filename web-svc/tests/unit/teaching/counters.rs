@@ -25,7 +25,12 @@ fn video() -> VideoRecord {
 
 fn view(video: &VideoRecord, start_ms: u64, end_ms: u64, today: Date) -> Counters {
     let ranges_ms = std::iter::once(start_ms..end_ms).collect();
-    Counters::of_report(video, &Played { begins_view: true, ranges_ms, duration_ms: end_ms }, true, today)
+    Counters::of_report(
+        video,
+        &Played { begins_view: true, ranges_ms, duration_ms: end_ms, is_of_other_version: false },
+        true,
+        today,
+    )
 }
 
 #[test]

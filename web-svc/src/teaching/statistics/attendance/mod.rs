@@ -91,7 +91,7 @@ pub(crate) fn record(
     let Some((collection, since)) = collection.and_then(|one| Some((one.id, one.attendance_since?))) else {
         return Err(ApiError::new(ProblemType::Conflict, "No collection records who watches this video."));
     };
-    let played = Played::as_seen(video, report, generation)?;
+    let played = Played::checked(video, report, generation)?;
     app.reports.pending.check_room()?;
     let file = generation.map_or(video.file_number(), |generation| video.file_number_of(generation));
     let record = AttendanceRecord::of_report(since, video.id, file, parts_of(&played), app.now());
