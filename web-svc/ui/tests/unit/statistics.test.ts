@@ -8,6 +8,7 @@ let media, reports, status, stop;
 beforeEach(() => {
   [reports, status] = [[], 204];
   media = Object.assign(new EventTarget(), { currentTime: 0, duration: 600, readyState: 4, playbackRate: 1, seeking: false });
+  media.played = { length: 0 };
   vi.stubGlobal('document', new EventTarget());
   vi.stubGlobal('addEventListener', () => undefined);
   vi.stubGlobal('fetch', async (_, { body }) => {
@@ -18,7 +19,10 @@ beforeEach(() => {
   stop = reportPlayed(media, () => '/media/a/played');
 });
 
-afterEach(() => vi.unstubAllGlobals());
+afterEach(() => {
+  vi.unstubAllGlobals();
+  vi.restoreAllMocks();
+});
 
 async function play(seconds) {
   for (let step = 0; step < seconds * 4; step += 1) {
@@ -50,6 +54,16 @@ it('each report has the times of one version, and names it', async () => {
   stop();
   expect(reports.map(([, ranges]) => ranges)).toEqual(['0-3000', '3000-4000', '4000-5000']);
   expect(fetch.mock.calls.map(([url]) => url)).toEqual([1, 1, 4].map((generation) => `/media/a/played?generation=${generation}`));
+});
+
+it('the time between the last update and a seek counts', async () => {
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+  await play(4);
+  clock.mockReturnValue(240);
+  media.played = { length: 1, start: () => 0, end: () => 4.2 };
+  seek(100);
+  stop();
+  expect(reports.at(-1)).toEqual([false, '3000-4200']);
 });
 
 it('skipped parts are left out, and repeated ones are reported twice', async () => {

@@ -11,6 +11,13 @@ type PlayReport = components['schemas']['PlayReport'];
 export type OnAnswer = (answer: Response) => void;
 type Range = PlayReport['played'][number];
 
+/** The position of a player at one time. */
+interface Mark {
+  position_ms: number;
+  at_ms: number;
+  isMoving: boolean;
+}
+
 interface Options {
   onAnswer?: OnAnswer;
   /** The server counts live viewers by their reports, also beyond the limit of its statistics. */
@@ -35,20 +42,23 @@ export function reportPlayed(media: HTMLMediaElement, address: () => string | nu
   const stop = new AbortController();
   const { signal } = stop;
   const reports = new Reports(address, options);
-  let last: { position_ms: number; at_ms: number } | null = null;
+  let last: Mark | null = null;
 
   // During a seek, the position is already its target, from which the next range begins.
   const mark = (): void => {
-    last = media.readyState > 0 ? { position_ms: Math.round(media.currentTime * 1000), at_ms: performance.now() } : null;
+    const isMoving = !media.paused && !media.seeking;
+    last = media.readyState > 0 ? { position_ms: Math.round(media.currentTime * 1000), at_ms: performance.now(), isMoving } : null;
   };
-  const step = (): void => {
+  const step = (event?: Event): void => {
     const before = last;
     mark();
-    if (!before || !last || media.seeking) return;
-    const step_ms = last.position_ms - before.position_ms;
-    const step_ms_max = (last.at_ms - before.at_ms) * Math.max(1, media.playbackRate) + STEP_SLACK_MS;
-    if (step_ms <= 0 || step_ms > step_ms_max) return;
-    reports.add({ start_ms: before.position_ms, end_ms: last.position_ms }, media.duration * 1000, loadedGenerations.get(media));
+    if (!before || !last) return;
+    const elapsed_ms = last.at_ms - before.at_ms;
+    const isSeek = media.seeking || event?.type === 'seeking';
+    const end_ms = isSeek ? positionBeforeSeek(media, before, elapsed_ms) : last.position_ms;
+    const step_ms = end_ms - before.position_ms;
+    if (step_ms <= 0 || step_ms > elapsed_ms * Math.max(1, media.playbackRate) + STEP_SLACK_MS) return;
+    reports.add({ start_ms: before.position_ms, end_ms }, media.duration * 1000, loadedGenerations.get(media));
   };
   const send = (): void => {
     step();
@@ -56,8 +66,8 @@ export function reportPlayed(media: HTMLMediaElement, address: () => string | nu
   };
 
   mark();
-  media.addEventListener('timeupdate', step, { signal });
-  for (const name of ['loadedmetadata', 'seeking', 'emptied']) media.addEventListener(name, mark, { signal });
+  for (const name of ['timeupdate', 'playing', 'seeking', 'seeked']) media.addEventListener(name, step, { signal });
+  for (const name of ['loadedmetadata', 'emptied']) media.addEventListener(name, mark, { signal });
   media.addEventListener('pause', send, { signal });
   document.addEventListener('visibilitychange', () => document.hidden && send(), { signal });
   addEventListener('pagehide', send, { signal });
@@ -65,6 +75,18 @@ export function reportPlayed(media: HTMLMediaElement, address: () => string | nu
     stop.abort();
     send();
   };
+}
+
+/** No event tells where a seek began. The clock gives an estimate, and the player's own ranges limit it. */
+function positionBeforeSeek({ played, playbackRate }: HTMLMediaElement, before: Mark, elapsed_ms: number): number {
+  const estimate_ms = before.position_ms + Math.min(elapsed_ms, STEP_SLACK_MS) * playbackRate;
+  for (let index = 0; before.isMoving && index < played.length; index += 1) {
+    const end_ms = played.end(index) * 1000;
+    if (Math.floor(played.start(index) * 1000) <= before.position_ms && before.position_ms < end_ms) {
+      return Math.round(Math.min(estimate_ms, end_ms));
+    }
+  }
+  return before.position_ms;
 }
 
 /** The reports of one view. */
