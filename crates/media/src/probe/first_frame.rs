@@ -65,9 +65,15 @@ impl Frame {
             Some("bt709") => Colour::Bt709,
             Some("bt2020nc" | "bt2020c") => Colour::Bt2020,
             Some("bt470bg" | "smpte170m" | "fcc") => Colour::Bt601,
-            _ if self.height.unwrap_or(0).min(self.width.unwrap_or(0)) >= 720 => Colour::Bt709,
+            _ if self.is_high_definition() => Colour::Bt709,
             _ => Colour::Bt601,
         }
+    }
+
+    /// Players draw the line here. A film in HD can have fewer than 720 lines.
+    fn is_high_definition(&self) -> bool {
+        let [width, height] = [self.width, self.height].map(Option::unwrap_or_default);
+        width.min(height) > 576 || width.max(height) >= 1280
     }
 
     /// Returns true if the frame carries closed captions (CEA-608 or 708).
@@ -130,6 +136,14 @@ mod tests {
         assert!(!has_few("IBBBPBBBP", 2));
         assert!(!has_few("IBPBPBP", 1));
         assert!(!has_few("IBBBBBBBP", 3));
+    }
+
+    #[test]
+    fn film_without_a_matrix_has_that_of_its_size() {
+        let colour =
+            |[width, height]: [u32; 2]| Frame { width: Some(width), height: Some(height), ..Frame::default() }.colour();
+        assert_eq!([[1600, 672], [1280, 534], [800, 600]].map(colour), [Colour::Bt709; 3]);
+        assert_eq!([[1024, 576], [480, 854]].map(colour), [Colour::Bt601; 2]);
     }
 
     #[test]
