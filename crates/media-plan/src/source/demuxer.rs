@@ -96,6 +96,11 @@ impl Demuxer {
         !matches!(self, Self::MpegTs | Self::MpegPs | Self::Flv | Self::Ogg | Self::Asf | Self::Mxf)
     }
 
+    /// Returns true for broadcasts, in which each programme has its own size, and its own shape of pixels.
+    pub fn may_change_programme(self) -> bool {
+        matches!(self, Self::MpegTs | Self::MpegPs)
+    }
+
     /// Returns true if frames in this video codec may change their size and shape, as in recordings by browsers: the
     /// picture of a call grows, and phones are turned.
     pub fn may_change_size(self, codec: &str) -> bool {

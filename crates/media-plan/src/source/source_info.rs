@@ -146,6 +146,9 @@ pub struct VideoStream {
     /// frames first, because it then rebuilds its filters for each new size.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub read_size: Option<[u32; 2]>,
+    /// True if an odd line is cropped, and other programmes of a broadcast get borders. Earlier plans scale both.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_proportions: bool,
     /// Shortcuts for seeks, if the container has no index.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub entry_points: Option<EntryPoints>,

@@ -2,9 +2,9 @@
 
 use std::fmt::Write;
 
-use super::{repeats::without_repeats, video_encoder::EncodeTask, video_input::Seek};
+use super::{framing::framing, repeats::without_repeats, video_encoder::EncodeTask, video_input::Seek};
 use triton_media_plan::{
-    AudioTrack, Colour, Demuxer, Gamut, HeldFrame, Mending, Plan, Rung, SourceInfo, Timestamp, VideoStream,
+    AudioTrack, Colour, Gamut, HeldFrame, Mending, Plan, Rung, SourceInfo, Timestamp, VideoStream,
 };
 
 use crate::{
@@ -108,14 +108,7 @@ pub(crate) fn early_graph(
 pub(crate) fn source_frames(info: &SourceInfo, seek: Option<Seek>) -> String {
     let video = &info.video;
     let VideoStream { index, start, .. } = video;
-    let has_square_pixels = video.read_size == Some([video.width, video.height]);
-    // Broadcasts and video calls may change their frame size midway. Other sources are not scaled here.
-    let may_change_shape = info.demuxer == Demuxer::Flv || info.demuxer.may_change_size(&video.codec);
-    let size = match video.read_size {
-        Some(size) if has_square_pixels && may_change_shape => fit(size),
-        Some([width, height]) => format!(",scale={width}:{height}"),
-        None => String::new(),
-    };
+    let size = framing(info);
     let deinterlaced = if video.interlaced { ",bwdif=mode=send_frame:deint=interlaced" } else { "" };
     // GIFs are decoded with white in transparent parts. Other transparent videos are usually black there.
     let background = if video.codec == "apng" { ON_WHITE } else { "" };
@@ -126,17 +119,6 @@ pub(crate) fn source_frames(info: &SourceInfo, seek: Option<Seek>) -> String {
         _ => String::new(),
     };
     format!("[0:{index}]{skipping}setpts=PTS-({}){size}{deinterlaced}{background}", start.ticks)
-}
-
-/// Returns filters that scale frames to this size. Frames of another shape get black borders.
-fn fit([width, height]: [u32; 2]) -> String {
-    // Borders require even sizes.
-    let (width, height) = (width & !1, height & !1);
-    // One percent of distortion is invisible. It avoids borders of a few pixels between nearly equal shapes.
-    format!(
-        ",scale='min({width},{height}*a*1.01)':'min({height},{width}/a*1.01)':eval=frame,\
-         pad={width}:{height}:(ow-iw)/2:(oh-ih)/2:eval=frame"
-    )
 }
 
 /// Returns the beginning of a graph that repeats one frame forever from time 0: the only frame, or the last one.

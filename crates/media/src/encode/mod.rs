@@ -11,6 +11,7 @@ pub(crate) mod bitstream_copy;
 pub(crate) mod chunk_attempts;
 pub(crate) mod encoded;
 pub(crate) mod filters;
+mod framing;
 mod repeats;
 mod seek_check;
 pub(crate) mod segmenter;

@@ -58,6 +58,7 @@ impl Pipeline {
             skips_to_keyframe: false,
             has_few_references: false,
             read_size: None,
+            keeps_proportions: false,
             entry_points: None,
         })
     }
@@ -99,6 +100,7 @@ impl Pipeline {
             skips_to_keyframe: false,
             has_few_references: false,
             read_size: cover.stored_size(&frame),
+            keeps_proportions: false,
             entry_points: None,
         }))
     }

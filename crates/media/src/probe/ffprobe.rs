@@ -26,10 +26,6 @@ use crate::{
 const OPERATION: &str = "probe the source";
 /// The most packets that are read to find a decodable one. Keyframes are at most a few minutes apart.
 const PACKETS_MAX: u32 = 20_000;
-/// The times in seconds at which the size of a frame is read, as intervals of one packet.
-const GROWTH_INTERVALS: &str = "5%+#1,20%+#1,60%+#1";
-/// No call is shorter.
-const GROWTH_SECONDS_MIN: f64 = 3.5;
 /// The longest output accepted from ffprobe. Real ones are far shorter, even for a file with the most streams allowed.
 const REPORT_BYTES_MAX: usize = 4 << 20;
 
@@ -97,34 +93,6 @@ impl Pipeline {
             Some(keyframe) => Ok(Some(Frame { is_after_broken_ones: true, ..keyframe })),
             None => self.first_frame_with(probe, stream, "").await,
         }
-    }
-
-    /// Returns a frame from the first minute that is larger than the first one, if there is any. Recorded video calls
-    /// begin with small frames. Only broadcasts have non-square pixels, and their frames all have the same shape.
-    pub(crate) async fn larger_frame(
-        &self,
-        probe: Probe<'_>,
-        stream: &Stream,
-        first: &Frame,
-    ) -> Result<Option<Frame>, PipelineError> {
-        let seconds = stream.duration.as_deref().and_then(|seconds| seconds.parse::<f64>().ok());
-        let is_brief = probe.demuxer == Demuxer::Mov && seconds.is_some_and(|seconds| seconds < GROWTH_SECONDS_MIN);
-        if is_brief || !probe.demuxer.may_change_size(stream.codec()) || !stream.has_square_pixels() {
-            return Ok(None);
-        }
-        let options = "-show_entries frame=width,height -of json -read_intervals";
-        let options = format!("-select_streams {} {options} {GROWTH_INTERVALS}", stream.index);
-        let report = self.ffprobe(probe, &options).await.and_then(|json| parse(&json));
-        // The size of a video is permanent, so an interrupted run must not determine it.
-        if probe.cancel.is_cancelled() {
-            return Err(PipelineError::Cancelled);
-        }
-        if probe.source.is_broken() {
-            return Err(RunError::SourceBroken.for_operation(OPERATION));
-        }
-        let report = report.inspect_err(|error| tracing::debug!(%error, "the first frame determines the size"));
-        let frames = report.unwrap_or_default().frames.into_iter();
-        Ok(frames.filter(|frame| frame.pixels() > first.pixels()).max_by_key(Frame::pixels))
     }
 
     /// Returns true if the first packet of a stream is a keyframe. In a trimmed MP4, it is hidden, but the frames after
@@ -279,22 +247,4 @@ fn source_fault(stderr: &str, demuxer: Demuxer) -> SourceFault {
 /// fault.
 fn is_ambiguous(error: &RunError) -> bool {
     matches!(error, RunError::Failed { stderr, .. } if !blames_source(stderr))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::{Break, Settings};
-
-    #[tokio::test]
-    async fn broken_source_does_not_keep_the_size_of_its_first_frame() {
-        let pipeline = Pipeline::detect(Settings::default()).await.unwrap();
-        let source = Source::new("http://127.0.0.1:9/call.webm".parse().unwrap()).unwrap();
-        source.set_broken(Break::Other);
-        let cancel = CancellationToken::new();
-        let probe = Probe { source: &source, demuxer: Demuxer::Matroska, search_options: "", cancel: &cancel };
-        let report = parse(br#"{"streams": [{"index": 0, "codec_name": "vp8"}]}"#).unwrap();
-        let larger = pipeline.larger_frame(probe, &report.streams[0], &Frame::default()).await;
-        assert!(matches!(larger, Err(PipelineError::Transient { .. })), "{larger:?}");
-    }
 }

@@ -199,7 +199,7 @@ impl Stream {
     /// Width and height as displayed: in square pixels, after rotation.
     pub(crate) fn display_size(&self, frame: &Frame) -> (u32, u32) {
         let (width, height) = (frame.width.or(self.width).unwrap_or(0), frame.height.or(self.height).unwrap_or(0));
-        let aspect = self.pixel_aspect();
+        let aspect = self.pixel_aspect(frame);
         let stretched = |side: u32, by: f64| {
             #[expect(
                 clippy::cast_possible_truncation,
@@ -223,13 +223,17 @@ impl Stream {
         (self.rotation() == 0.0).then_some(size)
     }
 
-    pub(crate) fn has_square_pixels(&self) -> bool {
-        (self.pixel_aspect() - 1.0).abs() < f64::EPSILON
+    /// Returns false if the frame states a shape of its pixels that cannot be true. It then counts as square.
+    pub(crate) fn has_credible_pixels(&self, frame: &Frame) -> bool {
+        self.stated_pixel_aspect(frame).is_none_or(|ratio| (0.05..=20.0).contains(&ratio))
     }
 
-    fn pixel_aspect(&self) -> f64 {
-        let stated = self.sample_aspect_ratio.as_deref().and_then(ratio);
-        stated.filter(|ratio| (0.05..=20.0).contains(ratio)).unwrap_or(1.0)
+    fn pixel_aspect(&self, frame: &Frame) -> f64 {
+        self.stated_pixel_aspect(frame).filter(|_| self.has_credible_pixels(frame)).unwrap_or(1.0)
+    }
+
+    fn stated_pixel_aspect(&self, frame: &Frame) -> Option<f64> {
+        frame.sample_aspect_ratio.as_deref().or(self.sample_aspect_ratio.as_deref()).and_then(ratio)
     }
 
     fn rotation(&self) -> f64 {

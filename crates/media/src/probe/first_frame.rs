@@ -14,6 +14,7 @@ pub(crate) struct Frame {
     pub(crate) width: Option<u32>,
     pub(crate) height: Option<u32>,
     pub(crate) pix_fmt: Option<String>,
+    pub(crate) sample_aspect_ratio: Option<String>,
     /// 0 if the frame depends on others.
     #[serde(rename = "key_frame")]
     pub(crate) key: Option<i64>,

@@ -14,6 +14,7 @@ pub(crate) mod source;
 pub(crate) mod streams;
 pub(crate) mod time_range;
 pub(crate) mod truncation;
+mod typical_frame;
 mod unsupported_file;
 pub(crate) mod variable_rate;
 
@@ -141,11 +142,13 @@ impl Pipeline {
         let frame = frame.ok_or_else(|| SourceFault::Undecodable(stream.damage_message()))?;
         // Boxed because these futures are large.
         let video = Box::pin(self.video_stream(probe, report, stream, &frame));
-        let (video, larger) = tokio::join!(video, Box::pin(self.larger_frame(probe, stream, &frame)));
+        let (video, typical) = tokio::join!(video, Box::pin(self.typical_frame(probe, report, stream, &frame)));
         let mut video = video?;
-        if let Some(frame) = larger? {
+        if let Some(frame) = typical? {
             (video.width, video.height) = stream.display_size(&frame);
             video.read_size = stream.stored_size(&frame);
+            video.colour = frame.colour();
+            video.gamut = frame.gamut();
         }
         Ok(video)
     }
@@ -183,6 +186,7 @@ impl Pipeline {
             skips_to_keyframe: frame.is_after_broken_ones,
             has_few_references: frame.has_few_references,
             read_size: stream.stored_size(frame),
+            keeps_proportions: stream.has_credible_pixels(frame),
             entry_points,
         })
     }

@@ -32,3 +32,4 @@ mod seeks;
 mod test_bench;
 mod uneven_rates;
 mod unusable_ffmpeg;
+mod whole_pictures;

@@ -1,0 +1,57 @@
+//! The shape of a video comes from all of it, and its pixels are not scaled without need.
+
+use std::fs;
+
+use crate::{
+    fixture::{make, run, words},
+    test_bench::TestBench,
+};
+
+fn lavfi(graph: &str) -> Vec<String> {
+    ["-f", "lavfi", "-i", graph].map(str::to_owned).to_vec()
+}
+
+fn gray_frame(video: &str, number: u32) -> Vec<u8> {
+    run(
+        "ffmpeg",
+        &words(&format!("-v error -i {video} -vf trim=start_frame={number} -frames:v 1 -pix_fmt gray -f rawvideo -")),
+    )
+    .0
+}
+
+/// The number of bright columns and rows.
+fn bright_size(frame: &[u8], width: usize) -> [usize; 2] {
+    let is_bright = |pixel: &u8| *pixel > 180;
+    let columns = frame.chunks(width).map(|row| row.iter().filter(|pixel| is_bright(pixel)).count()).max().unwrap();
+    [columns, frame.chunks(width).filter(|row| row.iter().any(is_bright)).count()]
+}
+
+#[tokio::test]
+async fn programme_keeps_its_shape_and_the_one_before_gets_borders() {
+    let bench = TestBench::start().await;
+    let mut recording = Vec::new();
+    for (aspect, start, seconds) in [("4:3", 0, 1), ("16:9", 1, 4)] {
+        let options = format!("-c:v mpeg2video -aspect {aspect} -output_ts_offset {start}");
+        make(&bench.path("part.ts"), &lavfi(&format!("color=white:s=176x144:r=25:d={seconds}")), &options);
+        recording.extend(fs::read(bench.path("part.ts")).unwrap());
+    }
+    fs::write(bench.path("a.ts"), recording).unwrap();
+    let published = bench.publish("a.ts").await;
+    let video = published.assembled(&published.video[0]);
+    assert_eq!(bright_size(&gray_frame(&video, 75), 256), [256, 144]);
+    let [columns, rows] = bright_size(&gray_frame(&video, 5), 256);
+    assert!(columns.abs_diff(192) <= 4 && rows == 144, "{columns}x{rows}");
+}
+
+#[tokio::test]
+async fn odd_line_is_cropped_so_that_fine_lines_stay_sharp() {
+    let bench = TestBench::start().await;
+    let stripes = "color=s=82x62:r=5:d=1,format=gray,crop=81:61:0:0,geq='if(mod(X,2),235,20)'";
+    for (name, codec) in [("a.webm", "-pix_fmt yuv420p -c:v libvpx-vp9 -lossless 1"), ("b.avi", "-c:v mjpeg -q:v 1")] {
+        make(&bench.path(name), &lavfi(stripes), codec);
+        let published = bench.publish(name).await;
+        let frame = gray_frame(&published.assembled(&published.video[0]), 0);
+        let middle = &frame[30 * 80 + 40..][..2];
+        assert!(middle[1] > middle[0].saturating_add(150), "{name}: {middle:?}");
+    }
+}
