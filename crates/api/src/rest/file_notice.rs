@@ -21,6 +21,16 @@ pub mod kind {
     pub const AUDIO_TRACK_LEFT_OUT: &str = "audio-track-left-out";
     /// The file has far more frames per second than viewers get, as slow motion has.
     pub const HIGH_FRAME_RATE: &str = "high-frame-rate";
+    /// The picture is interlaced, but the file does not say so. Moving edges have stripes.
+    pub const INTERLACED: &str = "interlaced";
+    /// A track has many channels without names. Only the first two play.
+    pub const CHANNELS_LEFT_OUT: &str = "channels-left-out";
+    /// A voice is very quiet, but other parts are too loud for a mending.
+    pub const SOUND_PARTLY_QUIET: &str = "sound-partly-quiet";
+    /// A part of the sound is on one side only, or in opposite phase.
+    pub const SOUND_PARTLY_ONE_SIDED: &str = "sound-partly-one-sided";
+    /// One side has a loud, steady signal, such as timecode.
+    pub const SOUND_DROWNED: &str = "sound-drowned";
     /// The recording was very quiet, and plays louder.
     pub const SOUND_RAISED: &str = "sound-raised";
     /// The sound was on one side or in opposite phase, and plays on both sides.
@@ -50,9 +60,20 @@ pub mod kind {
 pub struct FileNotice {
     /// `location`, `picture-subtitles`, `unreadable-subtitles`, `broadcast-captions`, `spherical`, `recovered`, `waiting`,
     /// `failed-edit`, `missed-file`, `stopped`, `video-track-left-out`, `audio-track-left-out`, `high-frame-rate`, `sound-raised`,
-    /// `sound-centred`, `sound-track-changed`, `sound-as-recorded` or `sound-pending`. Later versions may add more.
+    /// `sound-centred`, `sound-track-changed`, `sound-as-recorded`, `sound-pending`, `sound-partly-quiet`,
+    /// `sound-partly-one-sided`, `sound-drowned`, `channels-left-out` or `interlaced`. Later versions may add more.
     #[schema(example = "location")]
     pub kind: String,
     /// The fact and the next step, in English.
     pub message: String,
+    /// The time in the video at which the trouble begins, if it has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_ms: Option<u64>,
+}
+
+impl FileNotice {
+    /// A notice without a time.
+    pub fn new(kind: &str, message: &str) -> Self {
+        Self { kind: kind.to_owned(), message: message.to_owned(), at_ms: None }
+    }
 }

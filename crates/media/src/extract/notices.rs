@@ -86,7 +86,7 @@ impl From<Notice> for FileNotice {
                  export it slowed down from the camera's app and upload that.",
             ),
         };
-        Self { kind: kind.to_owned(), message: message.to_owned() }
+        Self::new(kind, message)
     }
 }
 

@@ -32,10 +32,6 @@ const CENTRED: &str =
 const TRACK_CHANGED: &str = "The first audio track has only hum or hiss, so viewers hear another one first.";
 const AS_RECORDED: &str = "Viewers get the sound as it was recorded. Some may hardly hear it.";
 
-fn notice(kind: &str, message: &str) -> FileNotice {
-    FileNotice { kind: kind.to_owned(), message: message.to_owned() }
-}
-
 struct Listener<'a> {
     pipeline: &'a Pipeline,
     info: &'a SourceInfo,
@@ -58,7 +54,7 @@ impl Pipeline {
         cancel: &CancellationToken,
     ) -> Result<SourceInfo, PipelineError> {
         if self.keeps_sound {
-            info.add_notice(notice(kind::SOUND_AS_RECORDED, AS_RECORDED));
+            info.add_notice(FileNotice::new(kind::SOUND_AS_RECORDED, AS_RECORDED));
         } else if !self.has_older_workers && info.duration().as_secs_f64() >= SECONDS_MIN {
             let heard = Listener { pipeline: self, info: &info, source, cancel }.tracks().await?;
             mend(&mut info, &heard);
@@ -76,14 +72,14 @@ fn mend(info: &mut SourceInfo, heard: &[Levels]) {
         && let Some(position) = info.audio.iter().zip(heard).position(has_voice)
     {
         info.audio[..=position].rotate_right(1);
-        info.add_notice(notice(kind::SOUND_TRACK_CHANGED, TRACK_CHANGED));
+        info.add_notice(FileNotice::new(kind::SOUND_TRACK_CHANGED, TRACK_CHANGED));
     }
     for mending in heard.iter().filter_map(Levels::mending) {
         if mending.gain_db > 0 {
-            info.add_notice(notice(kind::SOUND_RAISED, RAISED));
+            info.add_notice(FileNotice::new(kind::SOUND_RAISED, RAISED));
         }
         if mending.sides.is_some() {
-            info.add_notice(notice(kind::SOUND_CENTRED, CENTRED));
+            info.add_notice(FileNotice::new(kind::SOUND_CENTRED, CENTRED));
         }
     }
 }

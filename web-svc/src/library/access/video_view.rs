@@ -111,8 +111,7 @@ fn notices(record: &VideoRecord, collections: &VideoCollections, now: Timestamp)
     if awaits_sound {
         notices.retain(|notice| notice.kind != kind::SOUND_AS_RECORDED && !kind::MENDED_SOUND.contains(&&*notice.kind));
     }
-    let mut add =
-        |kind: &str, message: &str| notices.push(FileNotice { kind: kind.to_owned(), message: message.to_owned() });
+    let mut add = |kind: &str, message: &str| notices.push(FileNotice::new(kind, message));
     if awaits_sound {
         add(kind::SOUND_PENDING, "The video is being processed with the other sound. Viewers get it when it is ready.");
     }

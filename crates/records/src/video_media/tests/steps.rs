@@ -261,7 +261,7 @@ impl World {
                     self.truth.files.get_mut(&next).unwrap().inherited.extend(written);
                 }
                 let kind = if self.keeps_sound[&generation] { kind::SOUND_AS_RECORDED } else { kind::SOUND_RAISED };
-                let notices = vec![FileNotice { kind: kind.to_owned(), message: String::new() }];
+                let notices = vec![FileNotice::new(kind, "")];
                 let complete = Published { notices, ..published(generation, set) };
                 let is_committed = self.commit(Event::Encoded(complete, ranges(set), captions), blobs);
                 if is_committed && self.video.state == VideoState::Ready {

@@ -7,6 +7,7 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
+  import { formatDuration } from '../../lib/format';
   import { tell } from '../../lib/tell';
   import { m } from '../../paraglide/messages';
 
@@ -16,7 +17,7 @@
   }
   const { video, onChange }: Props = $props();
 
-  const TEXTS: Record<string, (() => string) | undefined> = {
+  const TEXTS: Record<string, ((inputs: { time: string }) => string) | undefined> = {
     location: m.watch_notice_location,
     'picture-subtitles': m.watch_notice_picture_subtitles,
     'unreadable-subtitles': m.watch_notice_unreadable_subtitles,
@@ -25,6 +26,11 @@
     'video-track-left-out': m.watch_notice_video_track_left_out,
     'audio-track-left-out': m.watch_notice_audio_track_left_out,
     'high-frame-rate': m.watch_notice_high_frame_rate,
+    interlaced: m.watch_notice_interlaced,
+    'channels-left-out': m.watch_notice_channels_left_out,
+    'sound-partly-quiet': m.watch_notice_sound_partly_quiet,
+    'sound-partly-one-sided': m.watch_notice_sound_partly_one_sided,
+    'sound-drowned': m.watch_notice_sound_drowned,
     'sound-raised': m.watch_notice_sound_raised,
     'sound-centred': m.watch_notice_sound_centred,
     'sound-track-changed': m.watch_notice_sound_track_changed,
@@ -44,7 +50,7 @@
     new Map(
       noticesOf(latest)
         .filter(({ kind }) => kind !== 'location' || allowsDownload)
-        .map(({ kind, message }) => [kind, message]),
+        .map((notice) => [notice.kind, notice]),
     ),
   );
 
@@ -77,11 +83,12 @@
 
 {#if notices.size > 0}
   <ul aria-label={m.watch_notices()}>
-    {#each notices as [kind, message] (kind)}
+    {#each notices as [kind, { message, at_ms }] (kind)}
       <li class={['notice', { warning: ['location', 'recovered', 'failed-edit', 'missed-file', 'stopped'].includes(kind) }]}>
         <Icon icon={kind === 'location' ? MapPin : Info} />
         <div>
-          {#if kind === 'stopped'}<StopReason id={video.id} {message} />{:else}{TEXTS[kind]?.() ?? message}{/if}
+          {#if kind === 'stopped'}<StopReason id={video.id} {message} />{:else}{TEXTS[kind]?.({ time: formatDuration(at_ms) }) ??
+              message}{/if}
         </div>
         {#if kind === 'location'}
           <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(turnDownloadsOff)}>
