@@ -14,6 +14,7 @@
 //! A quiet source gets a shorter ladder, and one keyframe per segment.
 
 mod audible_track;
+mod combs;
 pub(crate) mod frame_sizes;
 mod slide;
 

@@ -2,6 +2,8 @@
 
 use std::fs;
 
+use tokio_util::sync::CancellationToken;
+
 use crate::{
     fixture::{make, run, words},
     test_bench::TestBench,
@@ -53,5 +55,22 @@ async fn odd_line_is_cropped_so_that_fine_lines_stay_sharp() {
         let frame = gray_frame(&published.assembled(&published.video[0]), 0);
         let middle = &frame[30 * 80 + 40..][..2];
         assert!(middle[1] > middle[0].saturating_add(150), "{name}: {middle:?}");
+    }
+}
+
+#[tokio::test]
+async fn combs_get_a_notice_only_if_viewers_see_them() {
+    let bench = TestBench::start().await;
+    let bar = "color=black:s=320x240:r=50:d=1[a];color=white:s=40x240:r=50[b];[a][b]overlay=n*4:0:shortest=1";
+    for (name, filters, flags, is_noticed) in [
+        ("unlabelled.mp4", "interlace=lowpass=0,setfield=prog", "", true),
+        ("labelled.mp4", "interlace=lowpass=0", "-flags +ildct+ilme", false),
+        ("progressive.mp4", "fps=25", "", false),
+    ] {
+        make(&bench.path(name), &lavfi(&format!("{bar},{filters}")), &format!("-c:v libx264 {flags}"));
+        let plan = bench.plan(name).await;
+        let source = bench.server.source(name);
+        let notice = bench.pipeline.interlacing_notice(&plan, &source, &CancellationToken::new()).await.unwrap();
+        assert_eq!(notice.is_some(), is_noticed, "{name}");
     }
 }

@@ -5,7 +5,7 @@
 //! generation in one commit, and copies the chapters and notices of the plan into the video's record. A trash record
 //! lists the blobs of the replaced generation for the janitor.
 
-use triton_media::{Growth, Plan, Presentation, VideoRendition};
+use triton_media::{Growth, Plan, Presentation, Source, VideoRendition};
 use triton_metadata::{
     journal::{Change, Expect},
     store::Stored,
@@ -59,7 +59,7 @@ async fn try_publish_beginning(app: &App, leased: &Leased) -> Result<(), WorkErr
 
 /// Publishes the complete ladder of the generation. The generation that played before goes to the trash. The extra
 /// renditions and the automatic captions follow later.
-pub(super) async fn publish(app: &App, leased: &Leased, plan: &Plan) -> Result<(), WorkError> {
+pub(super) async fn publish(app: &App, leased: &Leased, plan: &Plan, source: &Source) -> Result<(), WorkError> {
     let (id, generation) = (leased.job.video_id, leased.job.generation);
     let output = GenerationOutput::of(app, id, generation).await?.ok_or(WorkError::Gone)?;
     let presentation = output.presentation(Growth::Complete);
@@ -70,6 +70,8 @@ pub(super) async fn publish(app: &App, leased: &Leased, plan: &Plan) -> Result<(
     if !published.storyboard {
         published.storyboard = stills_job::make_storyboard_if_possible(app, leased, presentation.smallest()).await?;
     }
+    // No viewer waits for it here.
+    published.notices.extend(app.pipeline.interlacing_notice(plan, source, &leased.cancel).await?);
     if plan.cut.is_some() {
         cut_job::finish(app, leased, &presentation, &mut published).await?;
     }

@@ -106,7 +106,7 @@ async fn work(app: &App, leased: &Leased) -> Result<(), WorkError> {
         JobKind::Audio { index } => encode_job::audio_track(app, leased, &plan, source, index).await,
         JobKind::Early(piece) => Box::pin(early_job::make(app, leased, &plan, source, piece)).await,
         JobKind::Poster => stills_job::make(app, leased, &plan, source).await,
-        JobKind::Finalize => return Box::pin(publish(app, leased, &plan)).await,
+        JobKind::Finalize => return Box::pin(publish(app, leased, &plan, source)).await,
         JobKind::FinalizeExtra => return publish_extra(app, leased).await,
         JobKind::Speech(piece) => return Box::pin(speech_job::run(app, leased, piece)).await,
         JobKind::Slides(piece) => return Box::pin(slides_job::run(app, leased, &video.value, piece)).await,
