@@ -31,7 +31,7 @@ pub use plan::{AUDIO_TRACKS_MAX, AudioPlan, Plan, audio_plans};
 pub use source::content::{Quiet, Sight};
 pub use source::demuxer::Demuxer;
 pub use source::entry_points::EntryPoints;
-pub use source::mending::{Mending, Sides};
+pub use source::mending::{Downmix, Mending, Sides};
 pub use source::source_info::{
     AudioTrack, Colour, DEEP_SEARCH, Discontinuity, Gamut, HeldFrame, SourceInfo, TextTrack, Timestamp, VideoStream,
 };

@@ -23,6 +23,16 @@ pub enum Sides {
     Left,
 }
 
+/// The way in which a track whose channels have no reliable names becomes stereo.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Downmix {
+    /// The supposed bass channel is kept, without its bass. So a voice in it plays, and a real one stays silent.
+    WithBassChannel,
+    /// For a track with many channels, of which the first two are unused.
+    AllChannels,
+}
+
 impl Mending {
     /// The filters for stereo, each after a comma.
     pub fn filters(self) -> String {

@@ -264,6 +264,9 @@ pub struct AudioTrack {
     /// True if the channels describe a sound field. The first one has the sound from all directions.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_ambisonic: bool,
+    /// Set if the usual conversion to stereo could drop a voice.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub downmix: Option<crate::Downmix>,
     /// ffmpeg's index of the stream for the right side, if the source stores each side as a stream.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub right: Option<u32>,

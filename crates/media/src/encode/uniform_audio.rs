@@ -7,7 +7,7 @@
 use std::path::Path;
 
 use tokio_util::sync::CancellationToken;
-use triton_media_plan::{AudioTrack, Demuxer, SourceInfo, Timestamp};
+use triton_media_plan::{AudioTrack, Demuxer, Downmix, SourceInfo, Timestamp};
 
 use crate::{
     Pipeline,
@@ -31,6 +31,9 @@ const START_SECONDS: u32 = OFFSET_SECONDS - 1;
 const FILL_SECONDS: u32 = 60;
 /// The length of a marker, a short silent frame. No codec has frames of this length, so it identifies the markers.
 const MARKER_SAMPLES: u32 = 37;
+
+/// The limit of ffmpeg's filter `pan`.
+const MIXED_CHANNELS_MAX: u32 = 64;
 
 /// How the second run determines the time of its audio.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -135,6 +138,15 @@ pub(crate) fn decoded_track(info: &SourceInfo, index: u32) -> String {
             format!("[0:{left}]{side}[left];[0:{right}]{side},apad[right];[left][right]amerge,")
         }
         Some(track) if track.is_ambisonic => format!("[0:{index}]channelmap=0:mono,"),
+        Some(AudioTrack { downmix: Some(Downmix::WithBassChannel), .. }) => format!(
+            "[0:{index}]aformat=sample_fmts=fltp,highpass=f=200:c=LFE,highpass=f=200:c=LFE,\
+             aresample=lfe_mix_level=1,aformat=sample_fmts=flt:channel_layouts=stereo,"
+        ),
+        Some(AudioTrack { downmix: Some(Downmix::AllChannels), channels, .. }) => {
+            let all: Vec<String> =
+                (0..MIXED_CHANNELS_MAX.min(*channels)).map(|channel| format!("c{channel}")).collect();
+            format!("[0:{index}]aformat=sample_fmts=flt,pan=mono|c0={},", all.join("+"))
+        }
         Some(track) if track.is_unlabelled => format!("[0:{index}]pan=stereo|c0=c0|c1=c1,"),
         _ => format!("[0:{index}]"),
     }

@@ -3,7 +3,7 @@
 //! Cameras and broadcasters store the left and the right side as two tracks with one channel each. They are combined
 //! into one track here, because each alone lacks the other side.
 
-use triton_media_plan::{AudioTrack, Demuxer};
+use triton_media_plan::{AudioTrack, Demuxer, Downmix};
 
 use super::ffprobe_output::{Report, Stream};
 
@@ -61,6 +61,7 @@ impl Report {
                 channels,
                 is_unlabelled: channels > GUESSED_CHANNELS_MAX && stream.channel_layout.is_none(),
                 is_ambisonic: stream.channel_layout.as_deref().is_some_and(|layout| layout.starts_with("ambisonic")),
+                downmix: stream.has_doubtful_bass_channel().then_some(Downmix::WithBassChannel),
                 right,
                 describes_video: stream.describes_video(),
                 mending: None,
@@ -82,6 +83,14 @@ impl Stream {
         self.has_disposition("visual_impaired")
             || self.has_disposition("descriptions")
             || self.names().into_iter().flatten().any(describes)
+    }
+
+    /// Returns true if ffmpeg would guess that one channel is for the bass. Recorders also name three microphones 2.1.
+    fn has_doubtful_bass_channel(&self) -> bool {
+        match self.channel_layout.as_deref() {
+            Some(layout) => layout == "2.1",
+            None => matches!(self.channels, Some(3 | 6..=GUESSED_CHANNELS_MAX)),
+        }
     }
 
     /// The title, and the name of the handler, which many MP4 files have instead.

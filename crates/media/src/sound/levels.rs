@@ -78,6 +78,11 @@ impl Levels {
         !self.0.is_empty() && !self.varies_by(factor)
     }
 
+    /// Like [`Self::is_unused`], but false for a loud, steady sound.
+    pub(super) fn is_quiet_and_unused(&self) -> bool {
+        self.is_unused() && self.lufs(None) < QUIET_LUFS
+    }
+
     /// Returns true if the sound rises and falls.
     pub(super) fn is_lively(&self) -> bool {
         self.varies_by(LIVELY_FACTOR)

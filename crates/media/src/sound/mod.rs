@@ -8,7 +8,7 @@ mod levels;
 use futures_util::future::try_join_all;
 use tokio_util::sync::CancellationToken;
 use triton_api::rest::file_notice::{FileNotice, kind};
-use triton_media_plan::{AUDIO_TRACKS_MAX, AudioTrack, SourceInfo};
+use triton_media_plan::{AUDIO_TRACKS_MAX, AudioTrack, Downmix, SourceInfo};
 
 use crate::{
     Pipeline, PipelineError, Source,
@@ -30,6 +30,8 @@ const RAISED: &str = "The recording was very quiet, so viewers get it louder.";
 const CENTRED: &str =
     "The sound was on one side only, or cancelled itself out on phones. Viewers get it on both sides.";
 const TRACK_CHANGED: &str = "The first audio track has only hum or hiss, so viewers hear another one first.";
+const CHANNELS_LEFT_OUT: &str = "The sound has many channels without names. Viewers hear only the first two. If something \
+                                 is missing, export the video with stereo sound.";
 const AS_RECORDED: &str = "Viewers get the sound as it was recorded. Some may hardly hear it.";
 
 struct Listener<'a> {
@@ -53,6 +55,7 @@ impl Pipeline {
         source: &Source,
         cancel: &CancellationToken,
     ) -> Result<SourceInfo, PipelineError> {
+        self.choose_channels(&mut info, source, cancel).await?;
         if self.keeps_sound {
             info.add_notice(FileNotice::new(kind::SOUND_AS_RECORDED, AS_RECORDED));
         } else if !self.has_older_workers && info.duration().as_secs_f64() >= SECONDS_MIN {
@@ -60,6 +63,28 @@ impl Pipeline {
             mend(&mut info, &heard);
         }
         Ok(info)
+    }
+
+    /// Of many channels without names, the first two are usually the finished mix. Otherwise, all of them have to play.
+    async fn choose_channels(
+        &self,
+        info: &mut SourceInfo,
+        source: &Source,
+        cancel: &CancellationToken,
+    ) -> Result<(), PipelineError> {
+        for position in 0..info.audio.len().min(AUDIO_TRACKS_MAX) {
+            let track = &info.audio[position];
+            if !track.is_unlabelled {
+                continue;
+            }
+            let listener = Listener { pipeline: self, info, source, cancel };
+            if !self.has_older_workers && listener.track(track).await?.is_quiet_and_unused() {
+                info.audio[position].downmix = Some(Downmix::AllChannels);
+            } else {
+                info.add_notice(FileNotice::new(kind::CHANNELS_LEFT_OUT, CHANNELS_LEFT_OUT));
+            }
+        }
+        Ok(())
     }
 }
 

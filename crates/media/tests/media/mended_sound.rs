@@ -92,3 +92,35 @@ async fn unusable_track_makes_way_for_the_next() {
     assert_eq!(kinds(&plan), [kind::AUDIO_TRACK_LEFT_OUT]);
     assert_eq!((plan.audio.len(), plan.audio[0].name.as_str(), plan.audio[0].track.index), (1, "audio-0", 2));
 }
+
+/// Makes and plans a track of this many channels without names, of which one has a fifth of [`VOICE`].
+async fn plan_with_channels(bench: &TestBench, count: usize, channel: usize) -> Plan {
+    let (voice, _) = run("ffmpeg", &words(&format!("-f lavfi -i aevalsrc='0.2*{VOICE}':s=8000:d=4 -f s16le -")));
+    let mut samples = vec![0; voice.len() * count];
+    for (frame, sample) in samples.chunks_mut(2 * count).zip(voice.chunks(2)) {
+        frame[2 * channel..][..2].copy_from_slice(sample);
+    }
+    std::fs::write(bench.path("a.raw"), samples).unwrap();
+    let raw = format!("-guess_layout_max 0 -f s16le -ar 8000 -ac {count} -i {}", bench.path("a.raw").display());
+    let inputs = [numbered("5", 20, "32:32"), raw.split(' ').map(str::to_owned).collect()].concat();
+    make(&bench.path("a.mkv"), &inputs, "-c:v libx264 -c:a pcm_s16le");
+    bench.plan("a.mkv").await
+}
+
+#[tokio::test]
+async fn voice_plays_from_any_channel_without_a_name() {
+    for (count, channel, lufs) in [(3, 2, -19.0), (6, 3, -19.0), (12, 9, -16.0)] {
+        let bench = TestBench::start().await;
+        let plan = plan_with_channels(&bench, count, channel).await;
+        assert_eq!(kinds(&plan), [""; 0], "{count}");
+        let published = bench.publish_audio("a.mkv", plan).await;
+        assert_lufs(&published.assembled(&published.audio[0]), "anull", lufs);
+    }
+}
+
+#[tokio::test]
+async fn owner_is_told_if_only_two_of_many_channels_play() {
+    let bench = TestBench::start().await;
+    let plan = plan_with_channels(&bench, 12, 0).await;
+    assert!(kinds(&plan).contains(&kind::CHANNELS_LEFT_OUT));
+}
