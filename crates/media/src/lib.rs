@@ -66,6 +66,7 @@ pub use probe::{
     source::{Break, NotHttp, Source},
 };
 pub use recording_time::recording_time;
+pub use sound::whole_track::SoundVerdict;
 pub use triton_media_plan::{
     AudioPlan, AudioRendition, AudioTrack, Bandwidth, Chunk, Colour, CutError, CutPlan, DOWNLOAD_HEAD_FILE,
     DOWNLOAD_PARTS_FILE, Demuxer, Discontinuity, EarlyPiece, EarlyTrack, FramePlace, FrameRate, Gamut, Grid, Growth,

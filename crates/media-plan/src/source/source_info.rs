@@ -246,6 +246,7 @@ impl Gamut {
 }
 
 /// One audio track of the source.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent, and stored plans contain them")]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AudioTrack {
     /// ffmpeg's index of the stream in the container.
@@ -276,6 +277,9 @@ pub struct AudioTrack {
     /// The changes that the plan makes to its sound.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mending: Option<crate::Mending>,
+    /// True if `mending` rests on a few samples, so that the whole track may still overrule it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_sampled: bool,
 }
 
 /// One text track of the source.

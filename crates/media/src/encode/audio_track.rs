@@ -9,7 +9,6 @@ use triton_media_plan::{AudioPlan, BLOCK_SAMPLES, Plan, RenditionName, SAMPLE_RA
 
 use super::{
     encoded::RenditionOutput,
-    filters::audio_graph,
     segmenter::write_file,
     uniform_audio::{AudioSelection, run_with_feed},
     video_chunk::fraction,
@@ -18,12 +17,16 @@ use crate::{
     Pipeline,
     error::PipelineError,
     ffmpeg::{
-        command::{Arguments, ProgressReader},
+        command::Arguments,
         messages::{blames_track, user_message},
         runner::{RunError, private_directory},
     },
     package::fragment::{FragmentError, FragmentedTrack, unexpected},
     probe::source::Source,
+    sound::{
+        levels::{BLOCKS_PER_SECOND, Meter},
+        whole_track::{SoundVerdict, judge, measured_graph},
+    },
 };
 
 /// Blocks that ffmpeg's encoder emits before the first real sample.
@@ -44,6 +47,8 @@ impl Pipeline {
     /// `on_segments` receives the segments while encoding continues: a few at a time, in order, each one once. Their
     /// files exist only during that call. `progress` is called with values from 0 to 1.
     ///
+    /// Returns the verdict on the whole track, which may ask for another plan.
+    ///
     /// # Errors
     /// The errors of `on_segments`; [`PipelineError::UnusableAudio`] if the track is at fault; [`PipelineError::Transient`] for
     /// other failures; [`PipelineError::Cancelled`] after `cancel`.
@@ -60,7 +65,7 @@ impl Pipeline {
         progress: impl Fn(f32) + Send + Sync,
         on_segments: impl Fn(RenditionOutput) -> BoxFuture<'a, Result<(), E>>,
         cancel: &CancellationToken,
-    ) -> Result<(), E> {
+    ) -> Result<SoundVerdict, E> {
         let operation = format!("encode audio {position}");
         let audio = plan
             .audio
@@ -73,17 +78,19 @@ impl Pipeline {
         let pipeline = self.for_beginning_of(plan);
         let feed = pipeline.audio_feed(source, selection, directory.path(), media_seconds);
         let mut arguments = feed.input.clone();
-        arguments.option("-filter_complex", audio_graph(plan, &audio.track, &feed.graph(true), SAMPLE_RATE));
+        // The standard output carries the samples for the meter instead.
+        arguments.remove_option("-progress");
+        arguments.option("-filter_complex", measured_graph(plan, &audio.track, &feed.graph(true)));
         aac_output(&mut arguments, plan, blocks_max(plan.info.duration()));
+        arguments
+            .option("-t", plan.info.duration().as_secs() + 2)
+            .words("-map [levels] -flush_packets 0 -f f32le pipe:1");
         let invocation = pipeline.ffmpeg_run(None, arguments, directory.path(), media_seconds);
-        let total_us = plan.info.duration_ms() * 1000;
-        let mut reader = ProgressReader::default();
+        let mut meter = Meter::default();
         let mut sink = |piece: &[u8]| {
-            let has_progress = reader.push(piece);
-            if has_progress {
-                progress(fraction(reader.out_time_us, total_us));
-            }
-            Ok(has_progress)
+            let measured_ms = meter.push(piece) as u64 * 1000 / u64::from(BLOCKS_PER_SECOND);
+            progress(fraction(measured_ms, plan.info.duration_ms()));
+            Ok(true)
         };
         let ended = CancellationToken::new();
         let encoding = async {
@@ -97,7 +104,8 @@ impl Pipeline {
             })
         };
         let segmenter = AudioSegmenter::new(plan, audio, directory.path())?;
-        tokio::try_join!(encoding, deliver_segments(segmenter, source, &ended, on_segments)).map(drop)
+        tokio::try_join!(encoding, deliver_segments(segmenter, source, &ended, on_segments))?;
+        Ok(judge(plan, &audio.track, &meter.into_levels()))
     }
 }
 

@@ -156,6 +156,13 @@ impl Arguments {
         self
     }
 
+    /// Removes an option and its value.
+    pub(crate) fn remove_option(&mut self, name: &str) {
+        if let Some(at) = self.0.iter().position(|word| word == name) {
+            self.0.drain(at..self.0.len().min(at + 2));
+        }
+    }
+
     pub(crate) fn into_inner(self) -> Vec<OsString> {
         self.0
     }

@@ -65,6 +65,7 @@ impl Report {
                 right,
                 describes_video: stream.describes_video(),
                 mending: None,
+                is_sampled: false,
             });
         }
         tracks

@@ -6,10 +6,12 @@ use triton_media_plan::{Mending, Sides};
 pub(super) const FILTERS: &str = "aresample=16000,aformat=sample_fmts=flt:channel_layouts=stereo|mono,\
     pan=stereo|FL=FL+FC|FR=FR+FC,highshelf=f=1500:g=4:t=q:w=0.707,highpass=f=38:t=q:w=0.5";
 const BLOCK_SAMPLES: u32 = 1600;
-pub(super) const BLOCKS_PER_SECOND: u32 = 10;
+pub(crate) const BLOCKS_PER_SECOND: u32 = 10;
 /// Two channels of 32 bits.
-pub(super) const BLOCK_BYTES: usize = BLOCK_SAMPLES as usize * 8;
+const BLOCK_BYTES: usize = BLOCK_SAMPLES as usize * 8;
 
+/// No recording is quieter, only the silence that fills a video without sound.
+const PADDING_LUFS: f64 = -120.0;
 /// Quieter sound is silence.
 const SILENT_LUFS: f64 = -70.0;
 /// Quieter recordings are raised, towards the target.
@@ -31,14 +33,14 @@ const CANCELLED_SHARE: f64 = 0.2;
 /// The mean power of each side, and of their sum.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Block {
-    left: f64,
-    right: f64,
+    pub(super) left: f64,
+    pub(super) right: f64,
     sum: f64,
 }
 
 impl Block {
     /// Measures [`BLOCK_BYTES`] of samples.
-    pub(super) fn of(bytes: &[u8]) -> Self {
+    fn of(bytes: &[u8]) -> Self {
         let mut block = Self::default();
         let power =
             |sample: f32| if sample.is_finite() { f64::from(sample).powi(2) / f64::from(BLOCK_SAMPLES) } else { 0.0 };
@@ -53,7 +55,7 @@ impl Block {
     }
 
     /// The power of both speakers.
-    fn power(&self, sides: Option<Sides>) -> f64 {
+    pub(super) fn power(&self, sides: Option<Sides>) -> f64 {
         match sides {
             None => self.left + self.right,
             Some(Sides::Sum) => 2.0 * self.sum,
@@ -62,11 +64,40 @@ impl Block {
     }
 }
 
+/// Measures the output of [`FILTERS`] while it arrives.
+#[derive(Debug, Default)]
+pub(crate) struct Meter {
+    pending: Vec<u8>,
+    blocks: Vec<Block>,
+}
+
+impl Meter {
+    /// Returns the number of blocks so far.
+    pub(crate) fn push(&mut self, piece: &[u8]) -> usize {
+        self.pending.extend_from_slice(piece);
+        self.blocks.extend(self.pending.chunks_exact(BLOCK_BYTES).map(Block::of));
+        self.pending.drain(..self.pending.len() - self.pending.len() % BLOCK_BYTES);
+        self.blocks.len()
+    }
+
+    pub(crate) fn into_levels(self) -> Levels {
+        Levels(self.blocks)
+    }
+}
+
 /// The blocks that were heard of a track.
 #[derive(Debug, Default)]
-pub(super) struct Levels(pub(super) Vec<Block>);
+pub(crate) struct Levels(pub(super) Vec<Block>);
 
 impl Levels {
+    /// Without the silence before and after the track. Beside that, even hum would seem to rise and fall.
+    pub(super) fn trimmed(&self) -> Self {
+        let is_audible = |block: &Block| in_lufs(block.power(None)) > PADDING_LUFS;
+        let start = self.0.iter().position(is_audible).unwrap_or(0);
+        let end = self.0.iter().rposition(is_audible).map_or(0, |last| last + 1);
+        Self(self.0.get(start..end).unwrap_or_default().to_vec())
+    }
+
     /// Returns true if this part alone shows that its track needs no mending.
     pub(super) fn is_healthy(&self) -> bool {
         self.sides().is_none() && self.lufs(None) >= HEALTHY_LUFS
@@ -108,7 +139,7 @@ impl Levels {
         (gain_db > 0 || sides.is_some()).then_some(Mending { gain_db, sides })
     }
 
-    fn sides(&self) -> Option<Sides> {
+    pub(super) fn sides(&self) -> Option<Sides> {
         let total = |of: fn(&Block) -> f64| self.0.iter().map(of).sum::<f64>();
         let left = total(|block| block.left);
         let right = total(|block| block.right);
@@ -127,11 +158,11 @@ impl Levels {
     }
 }
 
-fn in_lufs(power: f64) -> f64 {
+pub(super) fn in_lufs(power: f64) -> f64 {
     10.0 * power.log10() - 0.691
 }
 
-fn mean(values: impl Iterator<Item = f64>) -> f64 {
+pub(super) fn mean(values: impl Iterator<Item = f64>) -> f64 {
     let (sum, count) = values.fold((0.0, 0.0), |(sum, count), value| (sum + value, count + 1.0));
     sum / f64::max(count, 1.0)
 }

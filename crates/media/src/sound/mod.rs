@@ -1,9 +1,12 @@
 //! Finds sound that is clearly broken: too quiet, on one side, in opposite phase, or behind the track of an unused input.
 //!
 //! The plan has the result, because the first viewer gets early audio a moment later. The upload waits meanwhile, so this
-//! listens to the middle of a long recording, and to further places only if something is wrong there.
+//! listens to the middle of a long recording, and to further places only if something is wrong there. The encoding of the
+//! track then measures all of it, and has the last word.
 
-mod levels;
+pub(crate) mod levels;
+mod troubles;
+pub(crate) mod whole_track;
 
 use futures_util::future::try_join_all;
 use tokio_util::sync::CancellationToken;
@@ -18,7 +21,7 @@ use crate::{
         runner::{RunError, run},
     },
 };
-use levels::{BLOCK_BYTES, BLOCKS_PER_SECOND, Block, FILTERS, Levels};
+use levels::{BLOCKS_PER_SECOND, Block, FILTERS, Levels, Meter};
 
 const OPERATION: &str = "listen to the sound";
 /// A shorter sound says too little.
@@ -92,6 +95,9 @@ fn mend(info: &mut SourceInfo, heard: &[Levels]) {
     for (track, levels) in info.audio.iter_mut().zip(heard) {
         track.mending = levels.mending();
     }
+    for track in &mut info.audio {
+        track.is_sampled = true;
+    }
     let has_voice = |(track, levels): (&AudioTrack, &Levels)| !track.describes_video && levels.is_lively();
     if heard.first().is_some_and(Levels::is_unused)
         && let Some(position) = info.audio.iter().zip(heard).position(has_voice)
@@ -99,7 +105,13 @@ fn mend(info: &mut SourceInfo, heard: &[Levels]) {
         info.audio[..=position].rotate_right(1);
         info.add_notice(FileNotice::new(kind::SOUND_TRACK_CHANGED, TRACK_CHANGED));
     }
-    for mending in heard.iter().filter_map(Levels::mending) {
+    note_mendings(info);
+}
+
+/// Makes the notices about raised and centred sound match the tracks.
+fn note_mendings(info: &mut SourceInfo) {
+    info.notices.retain(|notice| ![kind::SOUND_RAISED, kind::SOUND_CENTRED].contains(&notice.kind.as_str()));
+    for mending in info.audio.iter().filter_map(|track| track.mending).collect::<Vec<_>>() {
         if mending.gain_db > 0 {
             info.add_notice(FileNotice::new(kind::SOUND_RAISED, RAISED));
         }
@@ -154,14 +166,10 @@ impl Listener<'_> {
         arguments.words("-map [a0] -flush_packets 0 -f f32le pipe:1");
         let time_max = pipeline.settings.limits.probe_time_max;
         let invocation = pipeline.sandboxed_run(&pipeline.tools.ffmpeg, Some(source), arguments, None, time_max);
-        let mut pending = Vec::new();
-        let mut blocks = Vec::new();
-        let mut sink = |piece: &[u8]| {
-            pending.extend_from_slice(piece);
-            blocks.extend(pending.chunks_exact(BLOCK_BYTES).map(Block::of));
-            pending.drain(..pending.len() - pending.len() % BLOCK_BYTES);
-            if blocks.len() >= (seconds * BLOCKS_PER_SECOND) as usize { Err(RunError::EnoughOutput) } else { Ok(true) }
-        };
+        let blocks_max = (seconds * BLOCKS_PER_SECOND) as usize;
+        let mut meter = Meter::default();
+        let mut sink =
+            |piece: &[u8]| if meter.push(piece) >= blocks_max { Err(RunError::EnoughOutput) } else { Ok(true) };
         let _permit = pipeline.probes.acquire(cancel).await?;
         match run(&invocation, cancel, &mut sink).await {
             Ok(_) | Err(RunError::EnoughOutput) => {}
@@ -169,7 +177,8 @@ impl Listener<'_> {
             Err(error @ (RunError::Cancelled | RunError::SourceBroken)) => return Err(error.for_operation(OPERATION)),
             Err(error) => tracing::info!(%error, track.index, "cannot listen to a part of an audio track"),
         }
-        blocks.truncate((seconds * BLOCKS_PER_SECOND) as usize);
+        let Levels(mut blocks) = meter.into_levels();
+        blocks.truncate(blocks_max);
         Ok(blocks)
     }
 }

@@ -85,7 +85,7 @@ async fn encode_audio(bench: &TestBench, name: &str, plan: &Plan) -> (Result<(),
         segments.lock().unwrap().extend(contents);
         std::future::ready(Ok::<_, PipelineError>(())).boxed()
     };
-    let outcome = bench.pipeline.encode_audio(plan, 0, &source, work, |_| (), on_segments, &cancel).await;
+    let outcome = bench.pipeline.encode_audio(plan, 0, &source, work, |_| (), on_segments, &cancel).await.map(drop);
     (outcome, segments.into_inner().unwrap())
 }
 

@@ -2,7 +2,7 @@
 
 use tokio_util::sync::CancellationToken;
 use triton_api::rest::file_notice::kind;
-use triton_media::{EarlyPiece, EarlyTrack, PipelineError, Plan};
+use triton_media::{EarlyPiece, EarlyTrack, PipelineError, Plan, SoundVerdict};
 
 use crate::{
     fixture::{click_times, make, numbered, run, words},
@@ -123,4 +123,35 @@ async fn owner_is_told_if_only_two_of_many_channels_play() {
     let bench = TestBench::start().await;
     let plan = plan_with_channels(&bench, 12, 0).await;
     assert!(kinds(&plan).contains(&kind::CHANNELS_LEFT_OUT));
+}
+
+#[tokio::test]
+async fn loud_passage_that_the_samples_miss_ends_the_mending() {
+    let bench = TestBench::start().await;
+    let plan = plan(&bench, 160, &["if(between(t,138,142),0.4,0.02)*VOICE"]).await;
+    assert_eq!(kinds(&plan), [kind::SOUND_RAISED]);
+    let Some(SoundVerdict::Needs(plan)) = bench.judge_audio("a.mkv", plan).await.1.pop() else { panic!() };
+    let track = &plan.audio[0].track;
+    assert_eq!((kinds(&plan).len(), track.mending, track.is_sampled), (0, None, false));
+}
+
+#[tokio::test]
+async fn trouble_in_a_part_gets_a_notice_with_its_time() {
+    let speech = "lt(mod(t,0.4),0.2)*sin(2*PI*1000*t)";
+    for (track, expected) in [
+        ("if(lt(t,8),0.3,0.01)*SPEECH", Some((kind::SOUND_PARTLY_QUIET, 8000))),
+        ("0.2*SPEECH*lt(t,4)|0.2*SPEECH", Some((kind::SOUND_PARTLY_ONE_SIDED, 4000))),
+        ("0.4*sin(2*PI*1500*t)|0.1*SPEECH", Some((kind::SOUND_DROWNED, 0))),
+        // Soft music, and a short pause on one side.
+        ("if(lt(t,8),0.3,0.01)*(2+sin(t))/2*sin(2*PI*440*t)", None),
+        ("0.2*SPEECH*gt(t,4)|0.2*SPEECH", None),
+    ] {
+        let bench = TestBench::start().await;
+        let plan = plan(&bench, 24, &[&track.replace("SPEECH", speech)]).await;
+        let Some(SoundVerdict::Fits(notices)) = bench.judge_audio("a.mkv", plan).await.1.pop() else {
+            panic!("{track}")
+        };
+        let found: Vec<_> = notices.iter().map(|notice| (notice.kind.as_str(), notice.at_ms.unwrap())).collect();
+        assert_eq!(found, expected.as_slice(), "{track}");
+    }
 }

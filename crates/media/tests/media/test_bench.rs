@@ -114,9 +114,15 @@ impl TestBench {
 
     /// Encodes only the audio.
     pub(crate) async fn publish_audio(&self, name: &str, plan: Plan) -> Published {
+        self.judge_audio(name, plan).await.0
+    }
+
+    /// Like [`Self::publish_audio`], with the verdict on each track.
+    pub(crate) async fn judge_audio(&self, name: &str, plan: Plan) -> (Published, Vec<triton_media::SoundVerdict>) {
         let source = self.server.source(name);
         let root = self.path(&format!("{name}.out"));
         let mut audio = Vec::new();
+        let mut verdicts = Vec::new();
         for position in 0..plan.audio.len() {
             let cancel = CancellationToken::new();
             let tracks = Mutex::new(&mut audio);
@@ -125,9 +131,11 @@ impl TestBench {
                 std::future::ready(Ok::<_, PipelineError>(())).boxed()
             };
             let work = self.directory.path();
-            self.pipeline.encode_audio(&plan, position, &source, work, |_| (), on_segments, &cancel).await.unwrap();
+            let verdict =
+                self.pipeline.encode_audio(&plan, position, &source, work, |_| (), on_segments, &cancel).await;
+            verdicts.push(verdict.unwrap());
         }
-        Published { root, plan, video: Vec::new(), audio }
+        (Published { root, plan, video: Vec::new(), audio }, verdicts)
     }
 }
 

@@ -23,6 +23,9 @@ pub enum JobResult {
 pub struct Encoding {
     /// The job's part of each rendition.
     pub tracks: Vec<Track>,
+    /// The troubles of a whole audio track.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub notices: Vec<FileNotice>,
 }
 
 impl Encoding {

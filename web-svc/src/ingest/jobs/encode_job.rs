@@ -10,12 +10,12 @@ use triton_api::{
     BlobKey,
     rest::{job::JobState, storage::BLOB_BYTES_MAX},
 };
-use triton_media::{Encoded, INIT_FILE, Plan, RenditionOutput, Segment, Source, Track, segment_file};
+use triton_media::{Encoded, INIT_FILE, Plan, RenditionOutput, Segment, SoundVerdict, Source, Track, segment_file};
 use triton_metadata::journal::Change;
 use triton_records::{Encoding, JobKind, JobRecord, JobResult, VideoRecord};
 use triton_ring::RingError;
 
-use super::{WorkError, cut_job, lease::Leased, publish};
+use super::{WorkError, cut_job, job_failure::begin_again, lease::Leased, publish};
 use crate::app::App;
 
 /// Segments written to the ring at the same time. Bounds a job's memory.
@@ -86,8 +86,13 @@ pub(super) async fn audio_track(
         }
         .boxed()
     };
-    app.pipeline.encode_audio(plan, position, source, &app.work_dir, report, store_part, &leased.cancel).await?;
-    Ok(Some(JobResult::Encoding(encoding.into_inner())))
+    match app.pipeline.encode_audio(plan, position, source, &app.work_dir, report, store_part, &leased.cancel).await? {
+        SoundVerdict::Fits(notices) => Ok(Some(JobResult::Encoding(Encoding { notices, ..encoding.into_inner() }))),
+        SoundVerdict::Needs(plan) => {
+            Box::pin(begin_again(app, leased, &plan, "the whole sound needs another mending than its samples")).await?;
+            Err(WorkError::Gone)
+        }
+    }
 }
 
 /// Records the segments encoded so far.
@@ -111,7 +116,7 @@ async fn store(app: &App, leased: &Leased, encoded: &Encoded) -> Result<Option<J
     for output in encoded.renditions.iter().filter(|output| !output.segments.is_empty()) {
         tracks.push(store_output(app, leased, output).await?);
     }
-    Ok(Some(JobResult::Encoding(Encoding { tracks })))
+    Ok(Some(JobResult::Encoding(Encoding { tracks, ..Encoding::default() })))
 }
 
 /// Writes the finished segments of a rendition and returns its track with their sizes.

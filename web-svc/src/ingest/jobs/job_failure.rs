@@ -52,7 +52,7 @@ pub(super) async fn failed(app: &App, leased: &Leased, error: &WorkError) -> Res
         && let Some(plan) = app.store.plan(leased.job.video_id, leased.job.generation).await?
         && let Some(plan) = error.avoiding_plan(plan)
     {
-        return Box::pin(begin_again(app, leased, &plan, error)).await;
+        return Box::pin(begin_again(app, leased, &plan, &error.to_string())).await;
     }
     if error.is_permanent() || failures >= JobRecord::FAILED_ATTEMPTS_MAX {
         return match leased.job.kind {
@@ -122,11 +122,11 @@ async fn fail_video(app: &App, leased: &Leased, error: &WorkError) -> Result<(),
 
 /// Starts a new generation with a plan that avoids the error, and drops this one. If anything fails before that, this job
 /// still exists and is retried.
-async fn begin_again(app: &App, leased: &Leased, plan: &Plan, error: &PipelineError) -> Result<(), WorkError> {
+pub(super) async fn begin_again(app: &App, leased: &Leased, plan: &Plan, error: &str) -> Result<(), WorkError> {
     let video = app.store.video(leased.job.video_id).await?;
     let video = video.filter(|video| video.value.needs(&leased.job)).ok_or(WorkError::Gone)?;
     if video.value.state == VideoState::Ready {
-        return skip(app, leased, &error.to_string()).await;
+        return skip(app, leased, error).await;
     }
     generation::begin::<WorkError>(app, &video.value, plan, app.now(), leased.job.is_bulk(), |_| Ok(())).await?;
     tracing::info!(%error, "the video is encoded again with another plan");

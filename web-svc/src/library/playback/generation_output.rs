@@ -92,7 +92,8 @@ impl GenerationOutput {
     pub(crate) fn published(&self, presentation: &Presentation) -> Published {
         let stills = self.jobs.iter().find_map(JobRecord::stills).cloned().unwrap_or_default();
         let mut notices = self.plan.info.notices.clone();
-        for notice in stills.notices {
+        let of_sound = self.jobs.iter().filter_map(JobRecord::encoding).flat_map(|encoding| encoding.notices.clone());
+        for notice in stills.notices.into_iter().chain(of_sound) {
             if notices.iter().all(|known| known.kind != notice.kind) {
                 notices.push(notice);
             }

@@ -41,3 +41,21 @@ async fn choice_of_the_sound_holds_with_and_without_cuts() {
     video.owner.ready(&video.id).await;
     assert_eq!(loud_tones(&video).await, 4);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn second_track_is_mended_after_its_encoding_has_heard_it() {
+    let web = WebService::start(&[]).await;
+    let dir = tempfile::tempdir().unwrap();
+    let clip = dir.path().join("two.mkv");
+    let tones = |level: f32| {
+        let source = format!("aevalsrc='{level}*between(mod(t,1),0.4,0.5)*sin(2*PI*1000*t)':d=4");
+        ["-f", "lavfi", "-i", &source].map(str::to_owned).to_vec()
+    };
+    let inputs = [numbered("25", 100, "160:90"), tones(0.8), tones(0.03)].concat();
+    make(&clip, &inputs, "-map 0 -map 1 -map 2 -c:v libx264 -preset ultrafast -c:a flac");
+    let video = EditedVideo::upload(&Caller::anonymous(&web.origin), dir, &clip).await;
+    assert_eq!(video.owner.ready(&video.id).await["notices"][0]["kind"], "sound-raised");
+    let renditions = video.renditions().await;
+    let audio = &renditions.iter().find(|(name, _)| name == "audio-1").unwrap().1;
+    assert_eq!(click_times(&video.save(&video.owner, audio).await).len(), 4);
+}
