@@ -113,7 +113,8 @@ pub async fn run<F: Fleet>(fleet: &mut F, plan: &Plan) -> anyhow::Result<Outcome
     };
     let initial_videos = upload_initial_videos(&run, &uploader(FIRST_INITIAL_UPLOAD)).await?;
     let edited = *initial_videos.first().context("no video to edit")?;
-    let has_snapshot = fleet.save_etcd();
+    // The recovered videos are encoded again, which takes too long for a short run.
+    let has_snapshot = !plan.is_short && fleet.save_etcd();
 
     let (mut actors, healed) = (JoinSet::new(), CancellationToken::new());
     for number in 0..plan.viewers {

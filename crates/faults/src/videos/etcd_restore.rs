@@ -4,7 +4,11 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use tokio::time::{sleep, timeout};
-use triton_api::rest::{cluster::NewNode, rebalance::ApplyRequest};
+use triton_api::rest::{
+    cluster::NewNode,
+    rebalance::ApplyRequest,
+    video::{VideoPatch, Visibility},
+};
 
 use crate::{
     fleet::Fleet,
@@ -30,7 +34,19 @@ pub(crate) async fn restore_and_check<F: Fleet>(
         settle(run, deadline, async |_| true).await;
         fleet.recover().await?;
     }
+    publish_again(run).await;
     Ok(check_uploads(run, deadline).await.0)
+}
+
+/// Recovered videos are private. The check reports those that are missing.
+async fn publish_again(run: &VideoRun) {
+    let patch = VideoPatch { visibility: Some(Visibility::Public), ..VideoPatch::default() };
+    let uploads = run.records().uploads.clone();
+    for upload in uploads {
+        if let Err(error) = run.web(0).edit(upload.id, &patch, None).await {
+            run.log(&format!("cannot publish {} again: {error}", upload.id));
+        }
+    }
 }
 
 /// Waits until the leader has given the restored layout an epoch that is not behind that of any node.
