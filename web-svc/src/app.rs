@@ -175,8 +175,10 @@ impl App {
 
     /// The pipeline for probes and plans. All processes have to understand their results.
     pub(crate) fn planner(&self) -> Pipeline {
-        if self.membership.require(Feature::TunedEncoding).is_ok() {
+        if self.membership.require(Feature::WholeRecordings).is_ok() {
             self.pipeline.clone()
+        } else if self.membership.require(Feature::TunedEncoding).is_ok() {
+            self.pipeline.with_earlier_filters()
         } else {
             self.pipeline.for_older_workers()
         }

@@ -88,6 +88,8 @@ pub struct Pipeline {
     precedence: Precedence,
     /// True if workers of version 0.4.0 have to follow the plans.
     has_older_workers: bool,
+    /// True if workers of version 0.5.0 or an earlier one have to follow the plans.
+    keeps_earlier_filters: bool,
     /// True if the plans leave broken sound as it is.
     keeps_sound: bool,
 }
@@ -255,6 +257,7 @@ impl Pipeline {
             encoding_memory,
             precedence,
             has_older_workers: false,
+            keeps_earlier_filters: false,
             keeps_sound: false,
         })
     }
@@ -262,7 +265,13 @@ impl Pipeline {
     /// The same pipeline, whose probes and plans use nothing that version 0.4.0 does not know.
     #[must_use]
     pub fn for_older_workers(&self) -> Self {
-        Self { has_older_workers: true, ..self.clone() }
+        Self { has_older_workers: true, ..self.with_earlier_filters() }
+    }
+
+    /// The same pipeline, whose probes and plans use no filter that version 0.5.0 does not know.
+    #[must_use]
+    pub fn with_earlier_filters(&self) -> Self {
+        Self { keeps_earlier_filters: true, ..self.clone() }
     }
 
     /// Returns true if plans get a [`Tuning`].

@@ -65,11 +65,13 @@ pub enum Feature {
     Assignments,
     /// New files that people must watch again.
     WatchAgain,
+    /// Plans that keep the proportions of all frames, and the voices of all channels.
+    WholeRecordings,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 31] = [
+    pub const ALL: [Self; 32] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -101,6 +103,7 @@ impl Feature {
         Self::TunedEncoding,
         Self::Assignments,
         Self::WatchAgain,
+        Self::WholeRecordings,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -137,6 +140,7 @@ impl Feature {
             Self::TunedEncoding => "tuned-encoding",
             Self::Assignments => "assignments",
             Self::WatchAgain => "watch-again",
+            Self::WholeRecordings => "whole-recordings",
         }
     }
 
@@ -174,6 +178,7 @@ impl Feature {
             Self::TunedEncoding => "encode parts of a video with other settings",
             Self::Assignments => "hide instructions, send wrong reminders, and drop earlier assignments",
             Self::WatchAgain => "count people as finished who have watched only the former file",
+            Self::WholeRecordings => "stretch parts of a video, and leave out channels of its sound",
         }
     }
 
@@ -211,6 +216,7 @@ impl Feature {
             Self::TunedEncoding => "Encoding at a lower cost, and mending sound",
             Self::Assignments => "Using instructions, reminders or more than ten assignments",
             Self::WatchAgain => "Asking people to watch a new file again",
+            Self::WholeRecordings => "Keeping all shapes and all channels of a recording",
         }
     }
 }

@@ -75,6 +75,10 @@ impl Pipeline {
                 SourceFault::TooLong { duration: info.duration(), max: self.settings.limits.duration_max }.into()
             );
         }
+        if self.keeps_earlier_filters {
+            info.video.keeps_proportions = false;
+            info.audio.iter_mut().for_each(|track| track.downmix = None);
+        }
         if let Some(position) = Box::pin(self.audible_track(probe, &info)).await? {
             info.audio[..=position].rotate_right(1);
         }

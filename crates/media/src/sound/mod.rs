@@ -81,7 +81,7 @@ impl Pipeline {
                 continue;
             }
             let listener = Listener { pipeline: self, info, source, cancel };
-            if !self.has_older_workers && listener.track(track).await?.is_quiet_and_unused() {
+            if !self.keeps_earlier_filters && listener.track(track).await?.is_quiet_and_unused() {
                 info.audio[position].downmix = Some(Downmix::AllChannels);
             } else {
                 info.add_notice(FileNotice::new(kind::CHANNELS_LEFT_OUT, CHANNELS_LEFT_OUT));

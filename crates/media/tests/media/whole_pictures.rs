@@ -74,3 +74,15 @@ async fn combs_get_a_notice_only_if_viewers_see_them() {
         assert_eq!(notice.is_some(), is_noticed, "{name}");
     }
 }
+
+#[tokio::test]
+async fn plan_for_workers_of_the_last_release_has_no_new_filter() {
+    let bench = TestBench::start().await;
+    let inputs = [lavfi("color=s=64x36:d=1"), lavfi("anullsrc=cl=2.1:d=1")].concat();
+    make(&bench.path("a.mkv"), &inputs, "-c:v libx264 -c:a flac");
+    let source = bench.server.source("a.mkv");
+    for (pipeline, is_new) in [(bench.pipeline.clone(), true), (bench.pipeline.with_earlier_filters(), false)] {
+        let info = pipeline.probe(&source, &CancellationToken::new()).await.unwrap();
+        assert_eq!([info.video.keeps_proportions, info.audio[0].downmix.is_some()], [is_new; 2]);
+    }
+}
