@@ -35,7 +35,7 @@ const CANCELLED_SHARE: f64 = 0.2;
 pub(super) struct Block {
     pub(super) left: f64,
     pub(super) right: f64,
-    sum: f64,
+    pub(super) sum: f64,
 }
 
 impl Block {
@@ -101,6 +101,12 @@ impl Levels {
     /// Returns true if this part alone shows that its track needs no mending.
     pub(super) fn is_healthy(&self) -> bool {
         self.sides().is_none() && self.lufs(None) >= HEALTHY_LUFS
+    }
+
+    /// Returns true if this many blocks in a row have an ordinary loudness.
+    pub(super) fn has_healthy_part(&self, blocks: usize) -> bool {
+        let mut parts = self.0.windows(blocks).step_by(BLOCKS_PER_SECOND as usize);
+        parts.any(|part| in_lufs(mean(part.iter().map(|block| block.power(None)))) >= HEALTHY_LUFS)
     }
 
     /// Returns true for an unused input: silence, hum or hiss.

@@ -39,6 +39,14 @@ pub(super) fn troubles(levels: &Levels, mending: Option<Mending>) -> Vec<FileNot
     [Trouble::QuietVoice, Trouble::OneSided, Trouble::Drowned].into_iter().filter_map(notice_of).collect()
 }
 
+/// Returns true if at least half of the audible windows have speech.
+pub(super) fn is_mostly_speech(levels: &Levels) -> bool {
+    let audible = levels.0.chunks_exact(WINDOW_BLOCKS).filter(|window| lufs(window, None) > AUDIBLE_LUFS);
+    let has_speech =
+        |window: &&[Block]| is_like_speech(&window.iter().map(|block| block.power(None)).collect::<Vec<_>>());
+    2 * audible.clone().filter(has_speech).count() >= audible.count()
+}
+
 fn trouble_of(window: &[Block], mending: Option<Mending>) -> Option<Trouble> {
     let sides = mending.and_then(|mending| mending.sides);
     let powers = |of: &dyn Fn(&Block) -> f64| window.iter().map(of).collect::<Vec<f64>>();

@@ -4,10 +4,10 @@ use triton_api::rest::file_notice::{FileNotice, kind};
 use triton_media_plan::{AudioTrack, Mending, Plan, SAMPLE_RATE, audio_plans};
 
 use super::{
-    SECONDS_MIN,
-    levels::{FILTERS, Levels},
+    PLACE_SECONDS, SECONDS_MIN,
+    levels::{BLOCKS_PER_SECOND, FILTERS, Levels},
     note_mendings,
-    troubles::troubles,
+    troubles::{is_mostly_speech, troubles},
 };
 use crate::encode::filters::audio_graph;
 
@@ -47,7 +47,7 @@ pub(crate) fn judge(plan: &Plan, track: &AudioTrack, levels: &Levels) -> SoundVe
     if plan.cut.is_some() {
         return SoundVerdict::Fits(troubles(levels, None));
     }
-    let needed = levels.trimmed().mending();
+    let needed = needed_mending(&levels.trimmed());
     if !track.is_sampled || is_alike(needed, track.mending) {
         return SoundVerdict::Fits(troubles(levels, track.mending));
     }
@@ -61,9 +61,43 @@ pub(crate) fn judge(plan: &Plan, track: &AudioTrack, levels: &Levels) -> SoundVe
     SoundVerdict::Needs(Box::new(plan))
 }
 
+/// Soft music with a loud passage is meant that way. A quiet talk is still raised if it ends with applause.
+fn needed_mending(levels: &Levels) -> Option<Mending> {
+    let mending = levels.mending()?;
+    let part_blocks = (PLACE_SECONDS * BLOCKS_PER_SECOND) as usize;
+    if mending.gain_db > 0 && levels.has_healthy_part(part_blocks) && !is_mostly_speech(levels) {
+        return mending.sides.map(|_| Mending { gain_db: 0, ..mending });
+    }
+    Some(mending)
+}
+
 fn is_alike(one: Option<Mending>, other: Option<Mending>) -> bool {
     match one.zip(other) {
         Some((one, other)) => one.sides == other.sides && one.gain_db.abs_diff(other.gain_db) <= GAIN_TOLERANCE_DB,
         None => one == other,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{super::levels::Block, *};
+
+    /// An hour at about -42 LUFS, with 15 loud seconds. The power falls to a hundredth in one block of `period`.
+    fn hour_with_loud_end(period: usize) -> Levels {
+        let block = |at: usize| {
+            let swell = if at % 200 < 100 { 1.0 } else { 0.2 };
+            let power =
+                if at >= 35_850 { 0.02 } else { 0.000_06 * swell * if at.is_multiple_of(period) { 0.01 } else { 1.0 } };
+            Block { left: power, right: power, sum: 4.0 * power }
+        };
+        Levels((0..36_000).map(block).collect())
+    }
+
+    #[test]
+    fn soft_music_with_a_climax_stays_but_a_quiet_talk_with_applause_is_raised() {
+        let music = hour_with_loud_end(100);
+        assert!(music.mending().is_some());
+        assert_eq!(needed_mending(&music), None);
+        assert!(needed_mending(&hour_with_loud_end(4)).is_some_and(|mending| mending.gain_db > 10));
     }
 }
