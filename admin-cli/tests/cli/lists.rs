@@ -51,7 +51,7 @@ pub(crate) fn video(title: &str, state: VideoState) -> Video {
         audience: None,
         can_manage: true,
         can_own: true,
-        is_own: true,
+        is_own: Some(true),
         collection: None,
         home: None,
         tags: Vec::new(),

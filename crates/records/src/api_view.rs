@@ -92,7 +92,7 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         is_handed_in: record.hand_in.is_some(),
         speech_is_off: false,
         can_own: false,
-        is_own: false,
+        is_own: None,
         saved: None,
         duplicate_of: None,
     }

@@ -159,7 +159,7 @@ async fn row_takes_no_video_of_another_person() {
     let id = school.web.video().of(&people.owner).visibility("private").create().await;
     let video = format!("{VIDEOS}/{id}");
     assert_eq!(people.owner.json(&video).await["is_own"], true);
-    assert_eq!(people.admin.json(&video).await.get("is_own"), None);
+    assert_eq!(people.admin.json(&video).await["is_own"], false);
     let answer = send(&people.admin, json!({"old_id": "1", "video_id": id, "visibility": "public"})).await;
     assert_eq!(answer["refusal"], "A row can only take a video of your own.");
     assert_eq!(people.anonymous.status(Method::GET, &video).await, 404);

@@ -15,7 +15,7 @@ use triton_api::{
     },
 };
 
-use super::{StepError, Transfer, history::Step, if_found, videos::Arrival};
+use super::{StepError, Transfer, history::Step, if_found, is_own, videos::Arrival};
 use crate::{
     failure::Failure,
     import::{
@@ -162,7 +162,7 @@ impl Transfer<'_> {
             let page = self.patiently(async || client.collections(&query).await).await?;
             for collection in page.items.into_iter().filter(|found| found.title.split_whitespace().eq(words.clone())) {
                 let is_taken = self.report.collections.iter().any(|done| done.id == Some(collection.id));
-                if is_taken || !collection.is_own {
+                if is_taken || !is_own(collection.can_own, collection.is_own)? {
                     continue;
                 }
                 let target = self.target(collection).await?;

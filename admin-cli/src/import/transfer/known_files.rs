@@ -10,7 +10,7 @@ use triton_api::{
     },
 };
 
-use super::{StepError, Transfer, history::Step, if_found};
+use super::{StepError, Transfer, history::Step, if_found, is_own};
 use crate::import::files::SourceFile;
 
 const REPLACED: &str = "Its video has another file now. Upload it yourself if you need both.";
@@ -106,8 +106,12 @@ impl Transfer<'_> {
         let search = async || {
             if is_removed { client.find_removed_file(identity).await } else { client.find_file(identity).await }
         };
-        let mut videos = self.patiently(search).await?.items;
-        videos.retain(|video| video.is_own || wanted.is_earlier(video));
+        let mut videos = Vec::new();
+        for video in self.patiently(search).await?.items {
+            if wanted.is_earlier(&video) || is_own(video.can_own, video.is_own)? {
+                videos.push(video);
+            }
+        }
         // Two rows with their own old ids may have the same file.
         videos.retain(|video| !self.is_of_table || video.old_id.is_none());
         Ok(videos)

@@ -22,6 +22,7 @@ use super::{
 };
 use crate::{connection::Session, failure::Failure, progress_bar, retry_budget::RetryBudget, table::plain};
 
+const OLD_SERVER: &str = "An import needs TritonTube 0.6.0 or later on every web service.";
 const PAUSE_MIN: Duration = Duration::from_secs(1);
 const PAUSE_MAX: Duration = Duration::from_secs(15);
 
@@ -159,6 +160,14 @@ impl From<std::io::Error> for StepError {
     fn from(error: std::io::Error) -> Self {
         Self::Refused(format!("Cannot read it: {error}."))
     }
+}
+
+/// An older server does not say whose work it is. A guess would take other people's, or upload everything again.
+fn is_own(can_own: bool, is_own: Option<bool>) -> Result<bool, Failure> {
+    if can_own && is_own.is_none() {
+        return Err(Failure::Failed(OLD_SERVER.to_owned()));
+    }
+    Ok(is_own == Some(true))
 }
 
 /// Turns "not found" into `None`.

@@ -11,7 +11,7 @@ use triton_api::{
     },
 };
 
-use super::{StepError, Transfer, history::Step, if_found, known_files::WantedFile, videos::Arrival};
+use super::{OLD_SERVER, StepError, Transfer, history::Step, if_found, known_files::WantedFile, videos::Arrival};
 use crate::{
     connection::Session,
     failure::Failure,
@@ -105,10 +105,9 @@ impl<'a> TableRun<'a> {
         let client = &self.transfer.session.client;
         match self.transfer.patiently(async || if_found(client.import_rows(&request).await)).await {
             Ok(Some(page)) => Ok(page.items),
-            Ok(None) => {
-                Err(Failure::Failed("A table needs TritonTube 0.6.0 or later on every web service.".to_owned()))
-            }
-            Err(StepError::Refused(reason)) => Err(Failure::Failed(reason)),
+            Ok(None) => Err(Failure::Failed(OLD_SERVER.to_owned())),
+            // Release 0.5.0 refuses the fields that it does not know.
+            Err(StepError::Refused(reason)) => Err(Failure::Failed(format!("{reason} {OLD_SERVER}"))),
             Err(StepError::Fatal(failure)) => Err(failure),
         }
     }

@@ -98,9 +98,9 @@ pub struct Collection {
     pub can_manage: bool,
     /// True if the caller may change the editors and the owner, and delete the collection.
     pub can_own: bool,
-    /// True if the caller is its owner. A collection without an owner belongs to everybody who has `can_own`.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_own: bool,
+    /// With `can_own`: true if the caller is its owner, or if it has none. False for an administrator of other people's work.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub is_own: Option<bool>,
     /// True if the caller has pinned it.
     pub pinned: bool,
     /// True for the caller's saved videos. This collection has only shortcuts, and cannot be changed or shared.

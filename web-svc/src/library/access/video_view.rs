@@ -48,7 +48,7 @@ pub(crate) async fn view_through(
     video.download = video.download.and(download::address(app, caller, record, collections).await?);
     video.can_manage = may(caller, Action::Manage, record, home, app.now());
     video.can_own = may(caller, Action::Own, record, home, app.now());
-    video.is_own = video.can_own && !record.access.is_owned_by_other_than(caller.user_id());
+    video.is_own = video.can_own.then(|| !record.access.is_owned_by_other_than(caller.user_id()));
     video.owner = people::owner_name(app, caller, &record.access).await?;
     if video.can_manage {
         let has_attendance = home.into_iter().chain(&collections.borrowers).any(|one| one.attendance_since.is_some());

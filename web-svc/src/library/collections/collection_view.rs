@@ -72,7 +72,7 @@ impl Visit<'_> {
             has_links: may(Action::Manage).then(|| collection.links.iter().any(|link| link.is_live(app.now()))),
             can_manage: may(Action::Manage),
             can_own: may(Action::Own),
-            is_own: may(Action::Own) && !collection.access.is_owned_by_other_than(caller.user_id()),
+            is_own: may(Action::Own).then(|| !collection.access.is_owned_by_other_than(caller.user_id())),
             pinned: pinned.contains(&collection.id),
             is_saved: collection.saver().is_some(),
             takes_attendance: collection.attendance_since.is_some(),

@@ -353,9 +353,9 @@ pub struct Video {
     #[serde(default)]
     #[schema(required)]
     pub can_own: bool,
-    /// True if the caller is its owner. A video without an owner belongs to everybody who has `can_own`.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_own: bool,
+    /// With `can_own`: true if the caller is its owner, or if it has none. False for an administrator of other people's work.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub is_own: Option<bool>,
     /// True if the video is among the caller's saved ones. Only `GET /api/v1/videos/{id}` returns it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub saved: Option<bool>,
