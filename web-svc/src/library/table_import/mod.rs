@@ -102,7 +102,8 @@ impl Import<'_> {
     /// The hash that the video keeps for the file of its row.
     async fn content_hash_of(&self, row: &TableRow, video: &VideoRecord) -> Result<Option<BlobHash>, ApiError> {
         if let Some(import) = &video.import {
-            return Ok(import.content_hash.or(row.content_hash));
+            // The row's hash was only compared if the video still has its file.
+            return Ok(import.content_hash.or(row.content_hash.filter(|_| video.has_imported_file())));
         }
         let stored = duplicates::content_hash(self.app, video).await?;
         if stored.zip(row.content_hash).is_some_and(|(stored, sent)| stored != sent) {
