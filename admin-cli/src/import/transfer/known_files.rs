@@ -14,6 +14,7 @@ use super::{StepError, Transfer, history::Step, if_found, is_own};
 use crate::import::files::SourceFile;
 
 const REPLACED: &str = "Its video has another file now. Upload it yourself if you need both.";
+const REMOVED: &str = "Its video was deleted after its import, or has another file now.";
 const DELETED: &str = "Its video was deleted after an earlier import, and can be restored.";
 
 /// A file, and what is known of it before any request.
@@ -59,6 +60,9 @@ impl Transfer<'_> {
 
     /// The reason why a file that [`Self::find`] does not find must not be uploaded: somebody has removed it.
     pub(super) async fn removal(&mut self, mut wanted: WantedFile<'_>) -> Result<Option<&'static str>, StepError> {
+        if self.is_watching && wanted.is_unchanged {
+            return Ok(Some(REMOVED));
+        }
         let alike = self.videos_with(wanted, &wanted.beginning(), true).await?;
         let is_earlier_alike = alike.iter().any(|video| wanted.is_earlier(video));
         let same = self.confirmed(wanted, alike, true).await?;

@@ -33,6 +33,8 @@ struct Transfer<'a> {
     /// False if the API token lacks the scope `manage`.
     can_manage: bool,
     is_of_table: bool,
+    /// True if nobody looks at the result, so that a permanently deleted video must not come back.
+    is_watching: bool,
     history: History,
     /// The deleted videos, as soon as they are needed.
     trash: Option<HashSet<VideoId>>,
@@ -54,10 +56,20 @@ impl<'a> Transfer<'a> {
         let user = caller.user.filter(|_| !caller.open);
         let history = History::open(session, user.as_ref(), report.dry_run);
         let bar = progress_bar::transfer(total_bytes, "");
-        Ok(Self { session, user, can_manage: true, is_of_table: false, history, trash: None, report, bar })
+        Ok(Self {
+            session,
+            user,
+            can_manage: true,
+            is_of_table: false,
+            is_watching: false,
+            history,
+            trash: None,
+            report,
+            bar,
+        })
     }
 
-    /// Imports the videos of the plan with these indexes. Returns the indexes of those that were refused.
+    /// Imports the videos of the plan with these indexes. Returns those for which a step was refused.
     async fn run(&mut self, plan: &Plan, indexes: &[usize]) -> Result<Vec<usize>, Failure> {
         let needs_manage = plan.playlists.iter().any(|playlist| !playlist.videos.is_empty())
             || plan.videos.iter().any(|video| video.downloads_off || !video.captions.is_empty());
@@ -71,7 +83,7 @@ impl<'a> Transfer<'a> {
             self.bar.set_message(count.clone());
             let remarks_before = self.report.remarks.0.len();
             let arrival = self.import_video(video).await?;
-            if self.report.remarks.0[remarks_before..].iter().any(|remark| remark.is_error) {
+            if self.has_errors_since(remarks_before) {
                 refused.push(index);
             }
             done_bytes += video.file.len_bytes;
@@ -86,8 +98,13 @@ impl<'a> Transfer<'a> {
             }
             arrivals[index] = arrival;
         }
+        let remarks_before = self.report.remarks.0.len();
         self.import_playlists(plan, &arrivals).await?;
-        Ok(refused)
+        Ok(if self.has_errors_since(remarks_before) { indexes.to_vec() } else { refused })
+    }
+
+    fn has_errors_since(&self, remarks_before: usize) -> bool {
+        self.report.remarks.0[remarks_before..].iter().any(|remark| remark.is_error)
     }
 
     fn note(&self, text: &str) {

@@ -6,10 +6,7 @@ use super::{Transfer, history::Step};
 use crate::{
     connection::Session,
     failure::Failure,
-    import::{
-        plan::{Plan, PlannedVideo},
-        report::Report,
-    },
+    import::{plan::Plan, report::Report},
 };
 
 /// The history is written after this many videos, so that a restart in a large folder loses little work.
@@ -19,11 +16,12 @@ const BATCH_VIDEOS_MAX: usize = 100;
 pub(in crate::import) async fn run(
     session: &Session,
     plan: &Plan,
+    states: &[BlobHash],
     mut ready: Vec<usize>,
     report: &mut Report,
 ) -> Result<Vec<usize>, Failure> {
-    let mut transfer = Transfer::open(session, 0, report).await?;
-    let step_of = |index: usize| Step::Watched(state_of(&plan.videos[index]));
+    let mut transfer = Transfer { is_watching: true, ..Transfer::open(session, 0, report).await? };
+    let step_of = |index: usize| Step::Watched(states[index]);
     ready.retain(|index| !transfer.history.has(step_of(*index)));
     let mut refused = Vec::new();
     let result = async {
@@ -41,12 +39,21 @@ pub(in crate::import) async fn run(
     result.map(|()| refused)
 }
 
-/// Stands for the files of a video. New permissions do not change it, because deleted videos would then come back.
-pub(in crate::import) fn state_of(video: &PlannedVideo) -> BlobHash {
-    let mut state = Vec::new();
-    for file in std::iter::once(&video.file).chain(video.captions.iter().map(|caption| &caption.file)) {
-        state.extend(file.location().as_os_str().as_encoded_bytes());
-        state.extend(format!("\0{} {:?}\0", file.len_bytes, file.times.modified).as_bytes());
+/// For each video, a hash of its files and its playlists. The first video of a folder gets its playlist with the second.
+///
+/// New permissions change no hash, because deleted videos would then come back.
+pub(in crate::import) fn states_of(plan: &Plan) -> Vec<BlobHash> {
+    let mut states = vec![Vec::new(); plan.videos.len()];
+    for (video, state) in plan.videos.iter().zip(&mut states) {
+        for file in std::iter::once(&video.file).chain(video.captions.iter().map(|caption| &caption.file)) {
+            state.extend(file.location().as_os_str().as_encoded_bytes());
+            state.extend(format!("\0{} {:?}\0", file.len_bytes, file.times.modified).as_bytes());
+        }
     }
-    BlobHash::of(&state)
+    for playlist in &plan.playlists {
+        for index in &playlist.videos {
+            states[*index].extend(playlist.key.as_bytes());
+        }
+    }
+    states.iter().map(|state| BlobHash::of(state)).collect()
 }

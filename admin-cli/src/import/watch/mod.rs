@@ -12,13 +12,13 @@ use std::{
 
 use triton_api::BlobHash;
 
-use self::settling::{Settling, waits_for};
+use self::settling::{FileState, Settling, belongs_to};
 use super::{
     files::{self, SourceFile},
     formats::{self, Defaults},
     plan::Remarks,
     report::Report,
-    transfer::watched_videos::{self, state_of},
+    transfer::watched_videos::{self, states_of},
 };
 use crate::{connection::Session, failure::Failure, output::warn};
 
@@ -66,8 +66,10 @@ pub(super) async fn run(
     let seconds = settle_time.as_secs();
     session.output.note(&format!("Watching. A file is imported when it has not changed for {seconds} seconds."));
     let mut last_failure = None;
+    let mut pause = Duration::ZERO;
     loop {
-        let pause = match watch.scan(folders).await {
+        let counted_pause = if last_failure.is_some() { Duration::ZERO } else { pause };
+        pause = match watch.scan(folders, counted_pause).await {
             Ok(count) => {
                 last_failure = None;
                 SCAN_PAUSE.min(settle_time).max(SCAN_PAUSE_PER_FILE * u32::try_from(count).unwrap_or(u32::MAX))
@@ -90,13 +92,17 @@ pub(super) async fn run(
 
 impl Watch<'_> {
     /// Lists the folders, and imports what is due. Returns the number of files.
-    async fn scan(&mut self, folders: &[PathBuf]) -> Result<usize, Failure> {
+    async fn scan(&mut self, folders: &[PathBuf], pause: Duration) -> Result<usize, Failure> {
         let mut report = Report::default();
         let found = files::find(folders, &mut report.remarks)?;
         let count = found.len();
-        let now = Instant::now();
-        let has_news = self.settling.record(&found, now);
-        let result = if has_news || self.retry_at.is_some_and(|retry_at| retry_at <= now) {
+        let has_news = self.settling.record(&found, pause);
+        let is_due = has_news || self.retry_at.is_some_and(|retry_at| retry_at <= Instant::now());
+        let blocking = || found.iter().find(|file| self.settling.state_of(file) == FileState::Blocking);
+        let result = if let Some(blocking) = is_due.then(blocking).flatten() {
+            report.remarks.note(blocking, "All videos wait until it is complete, because it may describe them.");
+            Ok(())
+        } else if is_due {
             self.import(found, &mut report).await
         } else {
             Ok(())
@@ -108,10 +114,10 @@ impl Watch<'_> {
         result.map(|()| count)
     }
 
-    async fn import(&mut self, mut found: Vec<SourceFile>, report: &mut Report) -> Result<(), Failure> {
-        let changing: Vec<SourceFile> = found.iter().filter(|file| !self.settling.is_settled(file)).cloned().collect();
-        // Other changing files stay in the plan, because a new `.nomedia` already makes its folder private.
-        found.retain(|file| self.settling.is_settled(file) || !(file.is_media() || file.has_extension("zip")));
+    async fn import(&mut self, found: Vec<SourceFile>, report: &mut Report) -> Result<(), Failure> {
+        // These files stay in the plan. A meeting's growing video shows that its audio file is not needed.
+        let is_changing = |file: &&SourceFile| self.settling.state_of(file) != FileState::Settled;
+        let changing: Vec<SourceFile> = found.iter().filter(is_changing).cloned().collect();
         let files = files::unpacked(found, &mut report.remarks)?;
         let mut remarks = Remarks::default();
         let plan = formats::plan(files, self.defaults, &mut remarks);
@@ -119,15 +125,15 @@ impl Watch<'_> {
         report.remarks.0.extend(remarks.0);
 
         let now = Instant::now();
-        let states: Vec<BlobHash> = plan.videos.iter().map(state_of).collect();
+        let states = states_of(&plan);
         let is_ready = |index: &usize| {
             let video = &plan.videos[*index];
             let mut own_files = std::iter::once(&video.file).chain(video.captions.iter().map(|caption| &caption.file));
-            let is_waiting = own_files.any(|own| changing.iter().any(|other| waits_for(own, other)));
+            let is_waiting = own_files.any(|own| changing.iter().any(|other| belongs_to(other, own)));
             !is_waiting && self.refusals.get(&states[*index]).is_none_or(|refusal| refusal.retry_at <= now)
         };
         let ready = (0..plan.videos.len()).filter(is_ready).collect();
-        for index in watched_videos::run(self.session, &plan, ready, report).await? {
+        for index in watched_videos::run(self.session, &plan, &states, ready, report).await? {
             let earlier = self.refusals.get(&states[index]);
             let pause = earlier.map_or(REFUSAL_PAUSE_MIN, |earlier| REFUSAL_PAUSE_MAX.min(2 * earlier.pause));
             self.refusals.insert(states[index], Refusal { retry_at: Instant::now() + pause, pause });

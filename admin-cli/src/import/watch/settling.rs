@@ -1,29 +1,39 @@
 //! Decides which files of a watched folder have stopped changing. Pure.
 //!
-//! The clock of a file server may be wrong. So only the time for which this program has seen a file unchanged counts.
+//! The clock of a file server may be wrong, and its outage stops the writer, too. So only the pauses between two
+//! successful scans count.
 
-use std::{
-    collections::HashMap,
-    path::PathBuf,
-    time::{Duration, Instant},
-};
+use std::{collections::HashMap, path::PathBuf, time::Duration};
 
 use crate::import::files::{FileTimes, SourceFile};
+
+/// A table that keeps changing for this many settle times is the log of a recorder, and describes no video.
+const LOG_SETTLE_TIMES: u32 = 10;
 
 #[derive(Debug)]
 struct Sighting {
     len_bytes: u64,
     times: FileTimes,
-    /// The first scan that has seen the file in this state.
-    since: Instant,
-    is_settled: bool,
+    unchanged_for: Duration,
+    /// The time since it was last settled.
+    unsettled_for: Duration,
+}
+
+/// The meaning of a file for the videos of the folder.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum FileState {
+    Settled,
+    /// Only its own video has to wait.
+    Changing,
+    /// It is changing, and may say that any video is private. All of them have to wait.
+    Blocking,
 }
 
 /// The files of the last scan.
 #[derive(Debug)]
 pub(super) struct Settling {
     settle_time: Duration,
-    files: HashMap<PathBuf, Sighting>,
+    files: HashMap<PathBuf, (Sighting, FileState)>,
 }
 
 impl Settling {
@@ -31,34 +41,47 @@ impl Settling {
         Self { settle_time, files: HashMap::new() }
     }
 
-    /// Records a scan. Returns true if a file has settled, or if one that others may have waited for is gone.
-    pub(super) fn record(&mut self, found: &[SourceFile], now: Instant) -> bool {
+    /// Records the scan after a pause. Returns true if a video may have stopped waiting.
+    pub(super) fn record(&mut self, found: &[SourceFile], pause: Duration) -> bool {
         let mut before = std::mem::replace(&mut self.files, HashMap::with_capacity(found.len()));
         let mut has_news = false;
         for file in found {
-            let is_same = |seen: &Sighting| seen.len_bytes == file.len_bytes && seen.times == file.times;
-            let sighting = match before.remove(&file.path).filter(is_same) {
-                Some(seen) => {
-                    let is_settled = now.duration_since(seen.since) >= self.settle_time;
-                    has_news |= is_settled && !seen.is_settled;
-                    Sighting { is_settled, ..seen }
+            let earlier = before.remove(&file.path);
+            let SourceFile { len_bytes, times, .. } = *file;
+            let mut seen = Sighting { len_bytes, times, unchanged_for: Duration::ZERO, unsettled_for: Duration::ZERO };
+            if let Some((earlier, state)) = &earlier {
+                if earlier.len_bytes == len_bytes && earlier.times == times {
+                    seen.unchanged_for = earlier.unchanged_for + pause;
                 }
-                None => Sighting { len_bytes: file.len_bytes, times: file.times, since: now, is_settled: false },
-            };
-            self.files.insert(file.path.clone(), sighting);
+                if *state != FileState::Settled {
+                    seen.unsettled_for = earlier.unsettled_for + pause;
+                }
+            }
+            let state = self.judge(file, &seen);
+            has_news |= earlier.is_some_and(|(_, earlier)| earlier != state && earlier != FileState::Settled);
+            self.files.insert(file.path.clone(), (seen, state));
         }
-        has_news || before.values().any(|gone| !gone.is_settled)
+        has_news || before.values().any(|(_, state)| *state != FileState::Settled)
     }
 
-    pub(super) fn is_settled(&self, file: &SourceFile) -> bool {
-        self.files.get(&file.path).is_some_and(|seen| seen.is_settled)
+    pub(super) fn state_of(&self, file: &SourceFile) -> FileState {
+        self.files.get(&file.path).map_or(FileState::Changing, |(_, state)| *state)
+    }
+
+    fn judge(&self, file: &SourceFile, seen: &Sighting) -> FileState {
+        if seen.unchanged_for >= self.settle_time {
+            return FileState::Settled;
+        }
+        let is_log = seen.unsettled_for > LOG_SETTLE_TIMES * self.settle_time;
+        // The details of one video have a name such as `NAME.info.json`.
+        let is_shared = file.has_extension("csv") || ["movie.nfo", "videos.json"].contains(&file.name.as_str());
+        if file.has_extension("zip") || (is_shared && !is_log) { FileState::Blocking } else { FileState::Changing }
     }
 }
 
-/// Returns true if a video has to wait for a file that is still changing. Its details may make the video private.
-pub(super) fn waits_for(video: &SourceFile, changing: &SourceFile) -> bool {
-    let is_beside = video.folder() == changing.folder() && changing.name.starts_with(&format!("{}.", video.stem()));
-    is_beside || changing.has_extension("csv zip")
+/// Returns true if `other` is this file, or has its details or captions.
+pub(super) fn belongs_to(other: &SourceFile, file: &SourceFile) -> bool {
+    other.folder() == file.folder() && other.name.starts_with(&format!("{}.", file.stem()))
 }
 
 #[cfg(test)]
@@ -74,23 +97,32 @@ mod tests {
     #[test]
     fn file_settles_once_after_it_has_stopped_growing() {
         let mut settling = Settling::new(MINUTE);
-        let start = Instant::now();
-        let mut scan = |minute: u32, len_bytes| settling.record(&[file("/a.mp4", len_bytes)], start + minute * MINUTE);
-        let news = [scan(0, 1), scan(1, 2), scan(2, 3), scan(3, 3), scan(4, 3)];
+        let news = [1, 2, 3, 3, 3].map(|len_bytes| settling.record(&[file("/a.mp4", len_bytes)], MINUTE));
         assert_eq!(news, [false, false, false, true, false]);
     }
 
     #[test]
     fn end_of_a_changing_file_is_news() {
         let mut settling = Settling::new(MINUTE);
-        settling.record(&[file("/a.mp4.part", 1)], Instant::now());
-        assert!(settling.record(&[], Instant::now()));
+        settling.record(&[file("/a.mp4.part", 1)], MINUTE);
+        assert!(settling.record(&[], MINUTE));
     }
 
     #[test]
-    fn video_waits_for_its_details_but_not_for_another_recording() {
-        let waits = |other| waits_for(&file("/a/1.mp4", 1), &file(other, 1));
-        assert_eq!(["/a/1.mp4", "/a/1.info.json", "/videos.csv"].map(waits), [true; 3]);
-        assert_eq!(["/a/10.mp4", "/b/1.mp4", "/a/recorder.log"].map(waits), [false; 3]);
+    fn table_that_never_settles_stops_blocking() {
+        let mut settling = Settling::new(MINUTE);
+        let mut scan = |len_bytes| {
+            let table = [file("/status.csv", len_bytes)];
+            (settling.record(&table, MINUTE), settling.state_of(&table[0]))
+        };
+        assert!((0..=10).all(|len_bytes| scan(len_bytes) == (false, FileState::Blocking)));
+        assert_eq!(scan(11), (true, FileState::Changing));
+    }
+
+    #[test]
+    fn details_belong_to_a_video_but_another_recording_does_not() {
+        let belongs = |other| belongs_to(&file(other, 1), &file("/a/1.mp4", 1));
+        assert_eq!(["/a/1.mp4", "/a/1.info.json"].map(belongs), [true; 2]);
+        assert_eq!(["/a/10.mp4", "/b/1.mp4", "/a/recorder.log"].map(belongs), [false; 3]);
     }
 }

@@ -12,8 +12,8 @@ fn watch(shell: &Shell, settle_seconds: &str) -> Process {
 }
 
 /// Waits for the report that follows a complete import.
-async fn wait_for_report(watcher: &Process, source: &str) {
-    eventually(READY_DEADLINE, || async { watcher.log().contains(source) }).await;
+async fn wait_for_report(watcher: &Process) {
+    eventually(READY_DEADLINE, || async { watcher.log().contains("Uploaded ") }).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -31,7 +31,7 @@ async fn growing_file_arrives_once_and_whole_although_the_command_is_killed() {
         // The copy takes longer than a file needs to settle.
         tokio::time::sleep(Duration::from_millis(500)).await;
     }
-    wait_for_report(&watcher, "Room/Cells.mp4").await;
+    wait_for_report(&watcher).await;
     assert!(!watcher.log().contains("Refused"), "{}", watcher.log());
     assert_eq!(shell.video("Cells").await["original_bytes"], clip.len());
     assert_eq!(shell.videos().await.len(), 1);
@@ -43,11 +43,13 @@ async fn restart_takes_later_files_and_captions_but_no_deleted_video() {
     for name in ["Room/1.mp4", "Room/2.mp4"] {
         shell.write(name, shell.clip(1));
     }
-    wait_for_report(&watch(&shell, "1"), "Room/2.mp4").await;
+    wait_for_report(&watch(&shell, "1")).await;
     shell.run(&["video", "delete", id(&shell.video("1").await), "--now"], 0);
-    shell.write("Room/2.de.srt", SRT);
+    for name in ["Room/1.de.srt", "Room/2.de.srt"] {
+        shell.write(name, SRT);
+    }
     shell.write("Room/3.mp4", shell.clip(1));
-    wait_for_report(&watch(&shell, "1"), "Room/3.mp4").await;
+    wait_for_report(&watch(&shell, "1")).await;
     assert_eq!(texts(&shell.videos().await, "title"), ["2", "3"]);
     assert_eq!(shell.collection("Room").await.1, ["2", "3"]);
     assert_eq!(languages(&shell.video("2").await), ["de"]);
