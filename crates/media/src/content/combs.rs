@@ -25,8 +25,9 @@ const WIDTH: usize = 160;
 const STEP_MIN: i16 = 12;
 /// With less than one moving pixel in this many, a place says nothing.
 const PIXELS_PER_MOVING_MAX: usize = 300;
-/// Of this many moving pixels, at least one lies in a comb.
-const MOVING_PER_COMBED_MAX: usize = 6;
+/// Of this many moving pixels, at least one lies in a comb. In interlaced camera footage, it is about one of 20 or more,
+/// and in progressive footage at most one of 200.
+const MOVING_PER_COMBED_MAX: usize = 30;
 
 impl Pipeline {
     /// The notice for a video whose viewers see combs.
