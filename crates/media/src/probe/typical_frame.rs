@@ -15,9 +15,8 @@ const ENTRIES: &str = "frame=width,height,sample_aspect_ratio,pix_fmt,color_spac
 const SECONDS_MIN: f64 = 3.5;
 /// A browser's recording states no duration and has no index, so a seek reads everything before its target.
 const UNINDEXED_SECONDS: [f64; 3] = [5.0, 20.0, 60.0];
-const INDEXED_SHARES: [f64; 3] = [0.17, 0.5, 0.83];
-/// A seek in a broadcast lands between keyframes, so some of these places have none.
-const BROADCAST_SHARES: [f64; 5] = [0.1, 0.3, 0.5, 0.7, 0.9];
+/// The upload waits meanwhile, and each seek in a broadcast takes several requests.
+const SHARES: [f64; 3] = [0.17, 0.5, 0.83];
 /// Shapes that differ by less are the same, such as those of 704 and of 720 columns.
 const SHAPE_TOLERANCE: f64 = 0.03;
 
@@ -55,20 +54,21 @@ fn places(probe: Probe<'_>, report: &Report, stream: &Stream, first: &Frame) -> 
         return None;
     }
     let start = seconds(&report.format.start_time).unwrap_or(0.0);
-    let intervals = |shares: &[f64], length: &str| {
+    let intervals = |length: &str| {
         let times: Vec<f64> = match duration {
-            Some(duration) => shares.iter().map(|share| share * duration).collect(),
+            Some(duration) => SHARES.iter().map(|share| share * duration).collect(),
             None => UNINDEXED_SECONDS.to_vec(),
         };
         let intervals: Vec<_> = times.iter().map(|time| format!("{:.3}%+{length}", (start + time).max(0.0))).collect();
         format!("-read_intervals {}", intervals.join(","))
     };
     if probe.demuxer.may_change_programme() {
-        return Some(format!("-threads 1 -skip_frame nokey {}", intervals(&BROADCAST_SHARES, "2")));
+        // A seek lands between two keyframes here.
+        return Some(format!("-threads 1 -skip_frame nokey {}", intervals("2")));
     }
     let (width, height) = stream.display_size(first);
     let has_square_pixels = u64::from(width) * u64::from(height) == first.pixels();
-    (has_square_pixels && probe.demuxer.may_change_size(stream.codec())).then(|| intervals(&INDEXED_SHARES, "#1"))
+    (has_square_pixels && probe.demuxer.may_change_size(stream.codec())).then(|| intervals("#1"))
 }
 
 /// The position of the sample that describes the video better than its first frame. It has the commonest shape, the
