@@ -35,6 +35,8 @@ pub(crate) async fn restore_and_check<F: Fleet>(
         fleet.recover().await?;
     }
     publish_again(run).await;
+    // Recovered videos get a new generation. Only these two addresses lack its number, so all others must keep their bytes.
+    run.records().contents.retain(|path, _| !path.ends_with("/manifest.mpd") && !path.ends_with("/master.m3u8"));
     Ok(check_uploads(run, deadline).await.0)
 }
 
