@@ -11,11 +11,12 @@ use triton_records::{Published, VideoRecord};
 use super::{
     WorkError,
     lease::Leased,
-    stills_job::{POSTER, is_stored, put},
+    stills_job::{is_stored, put},
 };
 use crate::{
     app::App,
     library::playback::{
+        generation_output::POSTER,
         mp4_index::{self, IndexError, Mp4Index},
         presentation,
     },

@@ -7,14 +7,10 @@ use triton_records::{JobRecord, JobResult, Stills, VideoRecord};
 use triton_ring::RingError;
 
 use super::{WorkError, embedded_captions, lease::Leased};
-use crate::app::App;
-
-/// The file name of the poster.
-pub(crate) const POSTER: &str = "poster.jpg";
-/// The file name of the storyboard's sprite.
-pub(crate) const SPRITE: &str = "storyboard.jpg";
-/// The file name of the storyboard's cues.
-pub(crate) const CUES: &str = "storyboard.vtt";
+use crate::{
+    app::App,
+    library::playback::generation_output::{CUES, POSTER, SPRITE},
+};
 
 /// The maximum number of bytes read for a storyboard. It needs about a hundred segments of the smallest
 /// rendition, of some 100 KB each.

@@ -41,7 +41,7 @@ pub(crate) use interrupted::{AbandonedUploads, UploadCleaner, delete_cancelled_f
 pub(crate) use retry::retry;
 pub use upload_form::upload_form;
 pub(crate) use uploader::bytes_left_for_hand_in;
-pub use uploader::{SizeLimit, Uploader, check_queue};
+pub use uploader::{SizeLimit, Uploader};
 
 /// Resumable uploads that may be created at the same time.
 const CREATIONS_MAX: usize = 32;

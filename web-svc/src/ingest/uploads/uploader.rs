@@ -2,16 +2,17 @@
 
 use futures_util::future::OptionFuture;
 use triton_accounts::Identity;
-use triton_api::{ProblemType, UserId, VideoId};
+use triton_api::{UserId, VideoId};
 use triton_http::{ApiError, ClientAddress};
 use triton_metadata::store::StoreError;
 use triton_records::PART_BYTES;
 
 use super::UploadError;
-use crate::{app::App, ingest::live, library::links::hand_ins::OpenLink};
-
-/// The time after which clients should retry when too many videos are queued, in seconds.
-const QUEUE_RETRY_SECONDS: u32 = 60;
+use crate::{
+    app::App,
+    ingest::live,
+    library::{links::hand_ins::OpenLink, videos::lifecycle::queue_limit::check_queue},
+};
 
 /// The sender of an upload.
 #[derive(Debug, Clone, Copy)]
@@ -93,21 +94,6 @@ impl SizeLimit {
         }
         self.check(received_bytes)
     }
-}
-
-/// Refuses more work for a person whose videos already keep the transcoders busy for long. Administrators have no
-/// limit.
-pub async fn check_queue(app: &App, caller: &Identity) -> Result<(), ApiError> {
-    let Some(id) = caller.user_id().filter(|_| !caller.is_admin()) else { return Ok(()) };
-    let (queued, max) = (app.store.queued_time_of(id).await?.as_secs() / 60, u64::from(app.queued_minutes_max));
-    if queued < max {
-        return Ok(());
-    }
-    let detail = format!(
-        "Your videos that are still being processed have {queued} minutes together, and the limit is {max} minutes. Wait \
-         until some of them are ready, or ask an administrator."
-    );
-    Err(ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(QUEUE_RETRY_SECONDS))
 }
 
 /// The size of the largest file that fits into the link's quota, and into that of the collection's owner.

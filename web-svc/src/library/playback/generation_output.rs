@@ -8,6 +8,13 @@ use triton_records::{Encoding, JobKind, JobRecord, Published, cut_chapters};
 
 use crate::app::App;
 
+/// The file name of the poster.
+pub(crate) const POSTER: &str = "poster.jpg";
+/// The file name of the storyboard's sprite.
+pub(crate) const SPRITE: &str = "storyboard.jpg";
+/// The file name of the storyboard's cues.
+pub(crate) const CUES: &str = "storyboard.vtt";
+
 /// The plan of a generation and the state of its jobs.
 #[derive(Debug)]
 pub(crate) struct GenerationOutput {

@@ -30,7 +30,7 @@ use crate::{
         etag::{Precondition, Tagged},
         shared_body,
     },
-    ingest::uploads::{self, SizeLimit, Uploader, check_queue, multipart::Form, upload_form},
+    ingest::uploads::{self, SizeLimit, Uploader, multipart::Form, upload_form},
     library::{
         access::{Authorized, Manage, ManageDeleted, Permit, Watch, view, view_through},
         collections::entries,
@@ -38,7 +38,7 @@ use crate::{
             self,
             details::Edit,
             duplicates,
-            lifecycle::{self, backlog, deletion},
+            lifecycle::{self, backlog, deletion, queue_limit::check_queue},
             not_found, watch_positions,
         },
     },

@@ -17,10 +17,12 @@ use triton_http::{
 use crate::{
     app::App,
     base::http::etag::Tagged,
-    ingest::uploads::check_queue,
     library::{
         access::{Authorized, Manage},
-        videos::{lifecycle::cuts, routes::video_routes::tagged},
+        videos::{
+            lifecycle::{cuts, queue_limit::check_queue},
+            routes::video_routes::tagged,
+        },
     },
 };
 

@@ -16,10 +16,12 @@ use triton_records::Event;
 use crate::{
     app::App,
     base::http::etag::Tagged,
-    ingest::uploads::check_queue,
     library::{
         access::{Authorized, Manage},
-        videos::{lifecycle, routes::video_routes::tagged},
+        videos::{
+            lifecycle::{self, queue_limit::check_queue},
+            routes::video_routes::tagged,
+        },
     },
 };
 

@@ -26,10 +26,10 @@ use crate::{
         immutable_content::{self, Content, ContentMeta},
         relay::relay,
     },
-    ingest::jobs::stills_job::{CUES, SPRITE},
     library::{
         access::{Authorized, Manage},
         playback::{
+            generation_output::{CUES, SPRITE},
             presentation,
             routes::media::{MediaFile, segment_type},
         },
