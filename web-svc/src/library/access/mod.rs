@@ -29,7 +29,7 @@ pub(crate) use self::{
     collection_access::{AuthorizedCollection, find_collection, no_collection, require_on_collection},
     download::{Downloader, collection_address},
     playable::{Freshness, Playable, with_grants_in_paths},
-    video_view::{link_maker, media_prefix, view, view_through, view_with_link},
+    video_view::{link_maker, media_prefix, tagged, view, view_through, view_with_link},
     watching::Watching,
 };
 use crate::{app::App, library::videos::not_found};

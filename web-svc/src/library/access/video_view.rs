@@ -17,7 +17,7 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::store::StoreError;
+use triton_metadata::store::{StoreError, Stored};
 use triton_records::{
     LinkRecord, People, VideoCollections, VideoRecord, api_view,
     audience::{Use, guests_download},
@@ -26,6 +26,7 @@ use triton_records::{
 use super::{audience, download, loan_view};
 use crate::{
     app::App,
+    base::http::etag::Tagged,
     library::{collections::people, videos::lifecycle::forecast},
 };
 
@@ -173,4 +174,8 @@ pub(crate) async fn media_prefix(
     let grant =
         app.accounts.grants().await?.issue(record.id, app.accounts.grant_for(caller, reason), app.now(), ends_at);
     Ok(format!("{}{grant}", grant::PREFIX))
+}
+
+pub(crate) async fn tagged(app: &App, caller: &Identity, video: &Stored<VideoRecord>) -> Result<Tagged, ApiError> {
+    Ok(Tagged { video: view(app, caller, &video.value).await?, revision: video.revision })
 }

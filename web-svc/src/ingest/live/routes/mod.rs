@@ -1,5 +1,6 @@
 //! The API for broadcasts.
 
+mod delete_route;
 pub(crate) mod live_media;
 
 use axum::{
@@ -41,6 +42,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(put_slice))
         .routes(routes!(status, edit))
         .routes(routes!(end))
+        .routes(routes!(delete_route::delete))
 }
 
 /// Begin a broadcast that is sent over HTTP.

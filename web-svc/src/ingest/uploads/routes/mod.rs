@@ -1,8 +1,11 @@
-//! Resumable uploads: the tus protocol, version 1.0.0, with the extensions creation, creation-defer-length,
-//! creation-with-upload, checksum, expiration, termination and concatenation.
+//! The routes that receive files. Resumable uploads use the tus protocol, version 1.0.0, with the extensions creation,
+//! creation-defer-length, creation-with-upload, checksum, expiration, termination and concatenation.
 
 mod append_chunk;
 mod creation;
+mod file_routes;
+mod form_routes;
+mod hand_in_route;
 pub mod tus_headers;
 mod tus_protocol;
 mod upload_status;
@@ -30,6 +33,12 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
             .map(with_version_check),
         )
         .routes(routes!(uploaded_video::show))
+        .routes(routes!(form_routes::create))
+        .routes(routes!(form_routes::retry))
+        .routes(routes!(file_routes::put, file_routes::cancel))
+        .routes(routes!(file_routes::restore_former))
+        .routes(routes!(file_routes::delete_former))
+        .routes(routes!(hand_in_route::open))
 }
 
 /// Checks the protocol version of each request, and adds it to the response. Does not apply to unknown methods.

@@ -3,14 +3,10 @@
 use axum::{extract::State, response::IntoResponse};
 use http::{HeaderMap, StatusCode, header::LOCATION};
 use jiff::Timestamp;
-use triton_accounts::{Identity, finds};
 use triton_api::{
     CollectionId, LinkId, Page,
     rest::{
-        hand_in::{
-            HandInLink, HandInLinkPatch, HandInLinkQuery, MissingHandIns, MissingQuery, NewHandInLink, OpenHandInLink,
-            route,
-        },
+        hand_in::{HandInLink, HandInLinkPatch, HandInLinkQuery, MissingHandIns, MissingQuery, NewHandInLink, route},
         mail::Reminded,
     },
 };
@@ -25,7 +21,6 @@ use triton_records::LinkRecord;
 use super::share_links::LinkPath;
 use crate::{
     app::App,
-    ingest::uploads::bytes_left_for_hand_in,
     library::{
         access::{AuthorizedCollection, Manage},
         links::{assignments, hand_ins},
@@ -203,42 +198,4 @@ pub(super) async fn remind(
     Path(LinkPath { link_id }): Path<LinkPath>,
 ) -> Result<Json<Reminded>, ApiError> {
     Box::pin(reminders::remind_to_hand_in(&app, &caller, &collection, link_id)).await.map(Json)
-}
-
-/// Open a hand-in link.
-///
-/// To hand in a file, send a resumable upload whose requests have the token in the header `Hand-In-Token`.
-#[utoipa::path(
-    get, path = route::OPEN_LINK, tag = "collections", operation_id = "openHandInLink",
-    params(("token" = String, Path, description = "The last part of the link's address.")),
-    responses(
-        (status = 200, description = "The link.", body = OpenHandInLink),
-        (status = 404, description = "The link does not exist or has ended."),
-    )
-)]
-pub(super) async fn open(
-    State(app): State<App>,
-    caller: Identity,
-    Path(token): Path<String>,
-) -> Result<Json<OpenHandInLink>, ApiError> {
-    let open = hand_ins::open(&app, &token).await?;
-    let own_hand_ins = hand_ins::sent_by(&app, &caller, &open.collection, Some(open.link.id)).await?;
-    let owner = match open.collection.access.owner {
-        Some(owner) => app.accounts.user(owner).await?.map(|owner| owner.display_name),
-        None => None,
-    };
-    let (bytes_left, expires_at) =
-        (bytes_left_for_hand_in(&app, &open).await?, open.link.expires_at.unwrap_or(Timestamp::MAX));
-    let allow_download = Some(!open.link.downloads_off);
-    Ok(Json(OpenHandInLink {
-        collection: finds(&caller, &open.collection, app.now()).then_some(open.collection.id),
-        title: open.collection.title,
-        name: open.link.name,
-        owner,
-        expires_at,
-        bytes_left,
-        allow_download,
-        own_hand_ins,
-        instructions: assignments::instructions(&app, open.link.id).await?,
-    }))
 }

@@ -24,7 +24,6 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(hand_in_routes::show, hand_in_routes::edit, hand_in_routes::delete))
         .routes(routes!(hand_in_routes::missing))
         .routes(routes!(hand_in_routes::remind))
-        .routes(routes!(hand_in_routes::open))
         .routes(routes!(stream_link_routes::list, stream_link_routes::create))
         .routes(routes!(stream_link_routes::delete))
         .routes(routes!(stream_link_routes::open))

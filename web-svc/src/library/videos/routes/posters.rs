@@ -23,12 +23,11 @@ use triton_http::{
 };
 use triton_records::Event;
 
-use super::video_routes::tagged;
 use crate::{
     app::App,
     base::http::{etag::Tagged, fair_permits::FairPermits, shared_body},
     library::{
-        access::{Authorized, Manage},
+        access::{Authorized, Manage, tagged},
         videos::{
             lifecycle,
             posters::{self, Choice},

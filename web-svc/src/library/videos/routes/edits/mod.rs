@@ -1,7 +1,6 @@
-//! The routes for cutting a video, for choosing its sound and for replacing its file.
+//! The routes for cutting a video and for choosing its sound.
 
 mod cut_routes;
-mod file_routes;
 mod sound_route;
 mod uncut_routes;
 
@@ -18,7 +17,4 @@ pub(super) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(uncut_routes::file))
         .routes(routes!(uncut_routes::media_file))
         .routes(routes!(uncut_routes::waveform))
-        .routes(routes!(file_routes::put, file_routes::cancel))
-        .routes(routes!(file_routes::restore_former))
-        .routes(routes!(file_routes::delete_former))
 }

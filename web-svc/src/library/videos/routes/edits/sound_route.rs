@@ -17,11 +17,8 @@ use crate::{
     app::App,
     base::http::etag::Tagged,
     library::{
-        access::{Authorized, Manage},
-        videos::{
-            lifecycle::{self, queue_limit::check_queue},
-            routes::video_routes::tagged,
-        },
+        access::{Authorized, Manage, tagged},
+        videos::lifecycle::{self, queue_limit::check_queue},
     },
 };
 

@@ -20,16 +20,14 @@ use triton_http::{
 };
 use triton_records::Event;
 
+use super::form_routes::receive_form;
 use crate::{
     app::App,
     base::http::etag::Tagged,
     ingest::uploads::replacement,
     library::{
-        access::{Authorized, Manage, Permit, view},
-        videos::{
-            lifecycle,
-            routes::video_routes::{receive_form, tagged},
-        },
+        access::{Authorized, Manage, Permit, tagged, view},
+        videos::lifecycle,
     },
 };
 
