@@ -22,7 +22,9 @@ use crate::{
     config::PageFiles,
     ingest::{live::Live, speech::Speech, uploads::Uploads},
     library::{
+        live::audience::Audiences,
         playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
+        streams::Ports,
         videos::{
             followers::Followers,
             job_summary::{JobSummaries, JobSummary},
@@ -89,8 +91,12 @@ pub struct AppParts {
     pub sources: Sources,
     /// The uploads that this process is receiving.
     pub uploads: Uploads,
-    /// The broadcasts that this process receives and serves.
+    /// The broadcasts that this process receives.
     pub(crate) live: Live,
+    /// The viewers of broadcasts.
+    pub(crate) audiences: Audiences,
+    /// The place to which encoders send.
+    pub(crate) rtmp_ports: Ports,
     /// Work that continues when its client disconnects, such as storing received bytes and examining files.
     pub(crate) tasks: TaskTracker,
     /// The marks of the handovers, removals and other tasks that this process runs.

@@ -4,3 +4,10 @@ pub mod catalogue;
 pub(crate) mod events;
 pub mod http;
 pub(crate) mod running_time;
+
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+/// Locks a value that is consistent between any two statements, and so also after a panic.
+pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -8,7 +8,7 @@ use std::{
 use url::Url;
 
 use super::{IfSet, TlsArgsError};
-use crate::ingest::live::{Ports, Settings};
+use crate::{ingest::live::Settings, library::streams::Ports};
 
 const RTMPS_PORT: u16 = 1936;
 /// The video of a broadcast has to stay below the limit of 12 hours for all videos.
@@ -68,17 +68,20 @@ impl LiveArgs {
         Ok(RtmpAddresses { plain: self.rtmp_listen, encrypted })
     }
 
-    /// The settings of a service that listens on `bound`.
-    pub fn settings(&self, bound: RtmpAddresses, keeps_frames: bool) -> Settings {
+    /// The ports of a service that listens on `bound`.
+    pub fn ports(&self, bound: RtmpAddresses) -> Ports {
         let [mut rtmp, mut rtmps] =
             [bound.plain, bound.encrypted].map(|address| address.as_ref().map(SocketAddr::port));
         let published = self.rtmp_host.as_ref().and_then(|host| host.port);
         if let Some(port) = rtmp.as_mut().or(rtmps.as_mut()) {
             *port = published.unwrap_or(*port);
         }
+        Ports { rtmp, rtmps, host: self.rtmp_host.clone().map(|host| host.name) }
+    }
+
+    pub(crate) fn settings(&self, keeps_frames: bool) -> Settings {
         let cores = std::thread::available_parallelism().map_or(1, usize::from);
         Settings {
-            ports: Ports { rtmp, rtmps, host: self.rtmp_host.clone().map(|host| host.name) },
             broadcasts_max: self.broadcasts_max.map_or(cores.max(2), usize::from),
             bitrate_bps_max: self.broadcast_bitrate_max,
             duration_max: Duration::from_mins(self.broadcast_minutes_max.into()),

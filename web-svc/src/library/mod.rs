@@ -3,6 +3,7 @@
 pub(crate) mod access;
 pub(crate) mod collections;
 pub(crate) mod links;
+pub mod live;
 pub mod playback;
 pub mod search;
 pub mod site;

@@ -63,8 +63,10 @@ use crate::{
         uploads::{UploadCleaner, Uploads},
     },
     library::{
+        live::audience::Audiences,
         playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
         search::caption_indexer::CaptionIndexer,
+        streams::Ports,
         videos::{
             followers::Followers,
             job_summary::JobSummaries,
@@ -158,9 +160,9 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
     let is_on_nodes = cluster.bucket_readiness().is_none();
     let (sources, source_listener) = Sources::bind(ring.clone()).await.map_err(StartError::Sources)?;
     let accounts = accounts(config, address, &metadata, secret.clone(), smtp.is_some())?;
-    let live = Live::new(config.live.settings(rtmp_addresses, config.keeps_live_frames));
+    let ports = config.live.ports(rtmp_addresses);
     let mut app =
-        build_app(config, &metadata, accounts, ring, sources.clone(), live, &work_dir, &tasks, stop.clone()).await?;
+        build_app(config, &metadata, accounts, ring, sources.clone(), ports, &work_dir, &tasks, stop.clone()).await?;
     app.smtp = smtp;
     app.requests_ended = requests_ended.clone();
     if let Some(renewer) = renewer {
@@ -228,7 +230,7 @@ async fn build_app(
     accounts: Accounts,
     ring: Ring,
     sources: Sources,
-    live: Live,
+    rtmp_ports: Ports,
     work_dir: &WorkDir,
     tasks: &TaskTracker,
     stop: CancellationToken,
@@ -263,7 +265,9 @@ async fn build_app(
         tesseract,
         speech: Speech::default(),
         sources,
-        live,
+        live: Live::new(config.live.settings(config.keeps_live_frames)),
+        audiences: Audiences::new(),
+        rtmp_ports,
         uploads: Uploads::new(config.upload_expiry_hours),
         tasks: TaskTracker::new(),
         held_marks: HeldMarks::default(),

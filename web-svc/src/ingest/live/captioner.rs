@@ -17,7 +17,8 @@ use triton_media::{
     speech::{Audio, Engines, LiveWindows, Recognizer},
 };
 
-use super::{read_segment, report::CaptionProblem, run::Run};
+use super::{report::CaptionProblem, run::Run};
+use crate::library::live::stored_segments::read_segment;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);

@@ -4,18 +4,23 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
 use triton_accounts::may_upload_into;
-use triton_api::{BlobKey, CollectionId, ProblemType, UserId, VideoId, rest::feature::Feature};
+use triton_api::{CollectionId, ProblemType, UserId, VideoId, rest::feature::Feature};
 use triton_http::ApiError;
-use triton_media::live::LiveFormat;
 use triton_metadata::{
     journal::Change,
     store::{StoreError, Stored},
 };
 use triton_records::{BroadcastEvent, BroadcastRecord, EndReason, Event, Mark, StreamRecord, VideoRecord};
-use triton_ring::{Ring, RingError};
 
 use super::{Slot, commit, ending, report};
-use crate::{app::App, base::events, library::streams};
+use crate::{
+    app::App,
+    base::events,
+    library::{
+        live::stored_segments::{count, count_segments},
+        streams,
+    },
+};
 
 /// The time without a new slice after which another sender takes over.
 const SILENCE: Duration = Duration::from_secs(3);
@@ -146,33 +151,4 @@ pub(super) async fn measure(app: &App, id: VideoId, broadcast: &BroadcastRecord)
         count(&app.ring, &mut mark.slices, |number| Some(broadcast.slice(id, number))).await?;
     }
     Ok(mark)
-}
-
-pub(super) async fn count_segments(
-    ring: &Ring,
-    id: VideoId,
-    broadcast: &BroadcastRecord,
-    known: &mut u32,
-) -> Result<(), RingError> {
-    let audio = LiveFormat::audio();
-    count(ring, known, |before| broadcast.segment(id, audio.as_str(), before + 1)).await
-}
-
-/// Raises `known` to the number of blobs in a series that is stored in order. `key` counts from 0.
-///
-/// # Cancel safety
-/// `known` is correct at any time, but may be too small.
-pub(super) async fn count(ring: &Ring, known: &mut u32, key: impl Fn(u32) -> Option<BlobKey>) -> Result<(), RingError> {
-    let (mut step, mut is_growing) = (1, true);
-    while let Some(key) = key(*known + step - 1) {
-        if ring.written_bytes(&key).await?.is_some() {
-            *known += step;
-            step *= if is_growing { 2 } else { 1 };
-        } else if step > 1 {
-            (step, is_growing) = (step / 2, false);
-        } else {
-            break;
-        }
-    }
-    Ok(())
 }

@@ -16,7 +16,7 @@ use triton_records::{BroadcastEvent, BroadcastRecord, EndReason, RecordKey, Stre
 use super::{claim, commit, refusal::Refused, report};
 use crate::{
     app::App,
-    library::{streams, videos::find},
+    library::{live::stored_segments, streams, videos::find},
 };
 
 /// The time for which a broadcast waits for its sender.
@@ -127,7 +127,7 @@ impl Silences {
         let last = last.filter(|last| last.run == run);
         let mut slices = last.as_ref().map_or(0, |last| last.slices).max(broadcast.reached().slices);
         if broadcast.stop.is_none() {
-            claim::count(&app.ring, &mut slices, |number| Some(broadcast.slice(id, number))).await?;
+            stored_segments::count(&app.ring, &mut slices, |number| Some(broadcast.slice(id, number))).await?;
         }
         let is_storing = report::is_storing(app, id, broadcast).await?;
         let Some(last) = last.filter(|last| last.slices == slices && !is_storing) else {

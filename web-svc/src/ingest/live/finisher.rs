@@ -20,11 +20,12 @@ use triton_media::{
 use triton_metadata::store::{Changed, Stored, wait_for_change};
 use triton_records::{BroadcastEvent, BroadcastRecord, Event, PART_BYTES, VideoRecord};
 
-use super::{commit, read_place, read_slice};
+use super::{commit, read_slice};
 use crate::{
     app::App,
     library::{
         access::Permit,
+        live::stored_segments::read_place,
         streams,
         videos::{
             find,

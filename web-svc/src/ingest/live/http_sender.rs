@@ -19,10 +19,11 @@ use triton_ring::RingError;
 
 use super::{
     Slot, claim,
-    run::{Run, SLICES_MAX, Stop, lock},
+    run::{Run, SLICES_MAX, Stop},
 };
 use crate::{
     app::App,
+    base::lock,
     library::{
         access::{Manage, Permit},
         collections::entries,

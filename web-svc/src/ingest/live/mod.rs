@@ -3,10 +3,9 @@
 //! 1. A sender arrives by RTMP or HTTP, and `claim` commits a *run* for it.
 //! 2. The `run` stores the input as slices, and its `encoder` stores segments, also during gaps. Neither commits anything
 //!    while it goes on. The `captioner` adds live captions.
-//! 3. Any web service finds the newest segment in the storage, and serves its `audience`.
+//! 3. Any web service finds the newest segment in the storage, and serves it: see `crate::library::live`.
 //! 4. After the `ending`, the `finisher` joins the slices, and the video is encoded like an upload.
 
-pub mod audience;
 mod captioner;
 mod claim;
 pub mod encoder;
@@ -28,48 +27,33 @@ use std::{
 };
 
 use bytes::Bytes;
-use moka::future::Cache;
 use tokio::sync::Notify;
 use triton_api::{BlobKey, ProblemType, VideoId, rest::feature::Feature};
 use triton_http::ApiError;
-use triton_media::{
-    RenditionName,
-    live::{LiveFormat, Place},
-};
-use triton_records::{BroadcastEvent, BroadcastRecord, Event, Version, VideoRecord};
+use triton_records::{BroadcastEvent, Event, VideoRecord};
 use triton_ring::RingError;
 
-use self::{
-    audience::Audience,
-    report::RunReport,
-    run::{Figures, lock},
-};
 pub(crate) use self::{
-    audience::{PlaylistForm, TrackKind},
     ending::{Silences, end_and_wait},
     finisher::Finisher,
     http_sender::{begin, put_slice},
     report::{arriving_bytes_of, report, status},
     rtmp_sender::receive,
 };
+use self::{report::RunReport, run::Figures};
 use crate::{
     app::App,
+    base::lock,
     library::{
         access::{Manage, Permit},
+        live::stored_segments::SLICE_BYTES_MAX,
         videos::lifecycle::apply_to,
     },
 };
 
-/// No sender can make a larger slice.
-const SLICE_BYTES_MAX: u64 = 8 << 20;
-/// The number of broadcasts whose playlists are kept, and the time for which they stay without a viewer.
-const AUDIENCES_MAX: u64 = 256;
-const AUDIENCE_IDLE: Duration = Duration::from_secs(60);
-
-/// The limits and the ports for broadcasts.
+/// The limits for broadcasts.
 #[derive(Debug, Clone)]
 pub struct Settings {
-    pub ports: Ports,
     /// The number of broadcasts that this process receives at once.
     pub(crate) broadcasts_max: usize,
     pub(crate) bitrate_bps_max: u64,
@@ -78,16 +62,7 @@ pub struct Settings {
     pub(crate) keeps_frames: bool,
 }
 
-/// The place to which encoders send.
-#[derive(Debug, Clone, Default)]
-pub struct Ports {
-    pub rtmp: Option<u16>,
-    pub rtmps: Option<u16>,
-    /// Set if it differs from the host of the page.
-    pub host: Option<String>,
-}
-
-/// The broadcasts that this process receives and serves. Cloning is cheap.
+/// The broadcasts that this process receives. Cloning is cheap.
 #[derive(Clone)]
 pub(crate) struct Live(Arc<Shared>);
 
@@ -98,7 +73,6 @@ struct Shared {
     /// The broadcasts over HTTP that this process may be about to take over.
     adopting: Mutex<HashSet<VideoId>>,
     new_slices: Notify,
-    audiences: Cache<VideoId, Arc<Audience>>,
 }
 
 type Runs = Vec<(VideoId, Arc<Mutex<Figures>>)>;
@@ -111,22 +85,13 @@ struct Slot {
 
 impl Live {
     pub(crate) fn new(settings: Settings) -> Self {
-        let audiences = Cache::builder().max_capacity(AUDIENCES_MAX).time_to_idle(AUDIENCE_IDLE).build();
         let (runs, adopting) = (Mutex::default(), Mutex::default());
-        Self(Arc::new(Shared { settings, runs, adopting, new_slices: Notify::new(), audiences }))
-    }
-
-    pub(crate) fn ports(&self) -> Ports {
-        self.0.settings.ports.clone()
+        Self(Arc::new(Shared { settings, runs, adopting, new_slices: Notify::new() }))
     }
 
     /// The number of broadcasts that this process encodes.
     pub(crate) fn run_count(&self) -> usize {
         lock(&self.0.runs).len()
-    }
-
-    pub(crate) async fn audience(&self, id: VideoId) -> Arc<Audience> {
-        self.0.audiences.get_with(id, async { Arc::new(Audience::new(id)) }).await
     }
 
     fn settings(&self) -> &Settings {
@@ -179,36 +144,6 @@ pub(crate) async fn set_captions(app: &App, permit: &Permit<Manage>, is_on: bool
         app.membership.require(Feature::LiveCaptions)?;
     }
     commit(app, permit.id(), BroadcastEvent::Captioned(is_on)).await
-}
-
-/// Like [`Version::original_ms`], but also for a running broadcast. Only the storage knows its fillers.
-pub(crate) async fn original_ms(app: &App, id: VideoId, version: Version<'_>, time_ms: u64) -> u64 {
-    if let Some(broadcast @ BroadcastRecord { format: Some(format), .. }) = version.unmeasured_broadcast()
-        && let Ok(place) = read_place(app, id, broadcast, format.segment_at(time_ms)).await
-    {
-        return BroadcastRecord::original_ms(format, place, time_ms);
-    }
-    version.original_ms(time_ms)
-}
-
-async fn read_place(app: &App, id: VideoId, broadcast: &BroadcastRecord, number: u32) -> Result<Place, ApiError> {
-    Ok(Place::of(number, &read_segment(app, id, broadcast, &LiveFormat::audio(), number).await?))
-}
-
-/// Reads through the cache, because viewers want the same segments.
-async fn read_segment(
-    app: &App,
-    id: VideoId,
-    broadcast: &BroadcastRecord,
-    rendition: &RenditionName,
-    number: u32,
-) -> Result<Bytes, ApiError> {
-    let key = broadcast.segment(id, rendition.as_str(), number);
-    let key = key.ok_or_else(|| ApiError::not_found("The broadcast has no such rendition."))?;
-    match app.hot_cache.get(&key).await? {
-        Some(blob) => Ok(blob.content.clone()),
-        None => Ok(app.ring.read_all(&key, SLICE_BYTES_MAX).await?),
-    }
 }
 
 /// A lost slice is empty, so that the rest of the broadcast survives it.

@@ -124,7 +124,7 @@ async fn commit(app: &App) -> Result<(), ApiError> {
 }
 
 async fn own_report(app: &App, id: VideoId) -> Report {
-    let viewers = app.live.0.audiences.get(&id).await.map_or(0, |audience| audience.viewers().total());
+    let viewers = app.audiences.viewer_count(id).await;
     Report { viewers, run: app.live.run_report(id) }
 }
 

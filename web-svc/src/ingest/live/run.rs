@@ -2,7 +2,7 @@
 
 use std::{
     collections::VecDeque,
-    sync::{Mutex, MutexGuard, OnceLock, PoisonError},
+    sync::{MutexGuard, OnceLock},
     time::Duration,
 };
 
@@ -21,7 +21,7 @@ use super::{
     report::{Problem, RunReport},
     tape::Tape,
 };
-use crate::app::App;
+use crate::{app::App, base::lock};
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// The figures cover this many checks.
@@ -286,9 +286,4 @@ impl Run {
             }
         }
     }
-}
-
-pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // All values are consistent between any two statements.
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -32,6 +32,15 @@ use crate::{
     },
 };
 
+/// The place to which encoders send.
+#[derive(Debug, Clone, Default)]
+pub struct Ports {
+    pub rtmp: Option<u16>,
+    pub rtmps: Option<u16>,
+    /// Set if it differs from the host of the page.
+    pub host: Option<String>,
+}
+
 /// Creates a stream that belongs to the caller, who must be allowed to upload.
 pub(crate) async fn create(
     app: &App,

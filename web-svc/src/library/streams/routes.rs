@@ -237,9 +237,9 @@ async fn view(
         Some(id) => app.store.video(id).await?.map(|video| video.value),
         None => None,
     };
-    let ports = app.live.ports();
+    let ports = &app.rtmp_ports;
     // An API token that may only upload gets a key, too, and needs the server for it.
-    let host = ports.host.or_else(|| own_host(app, headers)).filter(|_| can_manage || key.is_some());
+    let host = ports.host.clone().or_else(|| own_host(app, headers)).filter(|_| can_manage || key.is_some());
     let server = |scheme: &str, port: Option<u16>| Some(format!("{scheme}://{}:{}/live", host.as_ref()?, port?));
     Ok(Stream {
         id: stream.id,

@@ -25,7 +25,7 @@ use super::{
 };
 use crate::{
     base::events::{self, Event},
-    ingest::live,
+    library::live::stored_segments::original_ms,
 };
 
 /// A thread with all its replies fits into one change.
@@ -86,7 +86,7 @@ async fn begin_thread(
         if at_ms > complete.map_or(MOMENT_MS_MAX, |published| published.duration_ms) {
             return Err(ApiError::new(ProblemType::Unprocessable, "`at_ms` is after the end of the video."));
         }
-        let original_ms = Box::pin(live::original_ms(visit.app, video.id, version, at_ms)).await;
+        let original_ms = Box::pin(original_ms(visit.app, video.id, version, at_ms)).await;
         record.set_moment(video, original_ms);
         record.live_at_ms = (video.plays_broadcast() && original_ms != at_ms).then_some(at_ms);
     }

@@ -3,7 +3,7 @@
 use clap::Parser as _;
 use web_svc::{
     config::{Config, tls_flags::TlsArgsError},
-    ingest::live::Ports,
+    library::streams::Ports,
 };
 
 const TLS: &str = "--tls local --public-url https://a.test";
@@ -14,7 +14,7 @@ fn parse(flags: &str) -> Result<Config, clap::Error> {
 
 fn ports(flags: &str) -> (Option<u16>, Option<u16>, Option<String>) {
     let config = parse(flags).unwrap();
-    let Ports { rtmp, rtmps, host } = config.live.settings(config.rtmp().unwrap(), false).ports;
+    let Ports { rtmp, rtmps, host } = config.live.ports(config.rtmp().unwrap());
     (rtmp, rtmps, host)
 }
 

@@ -1,6 +1,5 @@
 //! Unit tests of `ingest`.
 
-mod edge_follower;
 mod job_failure;
 mod preparer;
 mod reaper;
@@ -9,5 +8,4 @@ mod slots;
 mod speech_models;
 mod stills_job;
 mod uploads;
-mod viewer_count;
 mod worker;

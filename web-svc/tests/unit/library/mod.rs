@@ -1,6 +1,7 @@
 //! Unit tests of `library`.
 
 mod caption_indexer;
+mod edge_follower;
 mod generation_output;
 mod link_preview;
 mod oembed;
@@ -11,4 +12,5 @@ mod search_routes;
 mod site_page;
 mod streams_keys;
 mod videos;
+mod viewer_count;
 mod zip_stream;

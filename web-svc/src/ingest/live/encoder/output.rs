@@ -20,10 +20,9 @@ use triton_records::{BroadcastEvent, BroadcastRecord};
 use super::rhythm::Rhythm;
 use crate::{
     app::App,
-    ingest::live::{
-        commit, read_place, read_segment,
-        run::{Run, lock},
-    },
+    base::lock,
+    ingest::live::{commit, run::Run},
+    library::live::stored_segments::{read_place, read_segment},
 };
 
 const CHECK_INTERVAL: Duration = Duration::from_millis(100);

@@ -1,7 +1,6 @@
 //! The API for broadcasts.
 
 mod delete_route;
-pub(crate) mod live_media;
 
 use axum::{
     Extension,

@@ -9,11 +9,10 @@ use triton_media::live::LiveFormat;
 use triton_metadata::store::Publication;
 use triton_records::{BroadcastRecord, VideoRecord};
 
-use super::media::segment_meta;
+use super::{live_media, media::segment_meta};
 use crate::{
     app::App,
     base::http::{cross_origin, immutable_content::Content},
-    ingest::live::routes::live_media,
     library::access::Playable,
 };
 

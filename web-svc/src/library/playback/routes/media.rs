@@ -20,7 +20,7 @@ use triton_media::{EarlyTrack, Presentation, RenditionName, TextRendition, live:
 use triton_metadata::store::Publication;
 use triton_records::{BroadcastRecord, CaptionRecord, DeckRecord, Published, VideoRecord};
 
-use super::early_media;
+use super::{early_media, live_media};
 use crate::{
     app::App,
     base::http::{
@@ -28,7 +28,6 @@ use crate::{
         immutable_content::{self, Content, ContentMeta},
         relay::relay,
     },
-    ingest::live::routes::live_media,
     library::{
         access::{Freshness, Playable},
         playback::{
@@ -121,7 +120,7 @@ pub(super) async fn poster(
         Content { etag: &etag, len_bytes: picture.len() as u64, meta }.answer_from(&picture, &headers)
     };
     if let Some(broadcast) = playable.playing_broadcast().filter(|_| playable.chosen_poster().is_none()) {
-        let picture = app.live.audience(playable.id()).await.poster(&app, broadcast).await.ok_or_else(not_playable)?;
+        let picture = app.audiences.of(playable.id()).await.poster(&app, broadcast).await.ok_or_else(not_playable)?;
         playable.renewed(&app).await?;
         return answer(small.then(|| small_poster(&picture)).flatten().unwrap_or(picture));
     }

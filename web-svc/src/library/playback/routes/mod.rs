@@ -4,6 +4,7 @@ mod cache_check;
 mod download_route;
 mod early_media;
 pub(crate) mod from_memory;
+mod live_media;
 pub(crate) mod media;
 pub(crate) mod zip_routes;
 pub mod zip_stream;

@@ -57,7 +57,7 @@ pub(super) async fn report(
     let Json(report) = report?;
     // The limit of the statistics must not hide the guests behind one address.
     if video.is_on_air() {
-        app.live.audience(video.id).await.viewers().add_report(report.begins_view);
+        app.audiences.of(video.id).await.viewers().add_report(report.begins_view);
     }
     let reporter = caller.user_id().map_or(Reporter::Network(address.network()), Reporter::Person);
     app.reports.count(reporter, &video, &report, version?.0.generation, app.now()).await?;

@@ -2,17 +2,15 @@
 //!
 //! Web services do not know each other, so each one asks the storage for the next segment.
 
-pub mod edge_follower;
-pub mod viewer_count;
-
 use std::{
     collections::BTreeMap,
-    sync::{Mutex, MutexGuard},
+    sync::{Arc, Mutex, MutexGuard},
     time::Duration,
 };
 
 use bytes::Bytes;
 use futures_util::future::join_all;
+use moka::future::Cache;
 use tokio::time::{Instant, timeout};
 use triton_api::VideoId;
 use triton_media::{
@@ -22,12 +20,12 @@ use triton_media::{
 };
 use triton_records::BroadcastRecord;
 
-use self::{
+use super::{
     edge_follower::{EdgeFollower, Newest},
+    stored_segments::{SLICE_BYTES_MAX, count_segments, read_place},
     viewer_count::ViewerCount,
 };
-use super::{SLICE_BYTES_MAX, claim, read_place, run::lock};
-use crate::app::App;
+use crate::{app::App, base::lock};
 
 /// A DASH manifest tells players the time, so it must not grow old while segments fail to arrive.
 const MANIFEST_AGE_MAX: Duration = Duration::from_secs(2);
@@ -36,6 +34,27 @@ const PREFETCH_WAIT_MAX: Duration = Duration::from_millis(250);
 /// Fewer viewers may not want every rendition.
 const PREFETCH_VIEWERS_MIN: u32 = 20;
 const POSTER_AGE_MAX: Duration = Duration::from_secs(30);
+/// The number of broadcasts whose playlists are kept, and the time for which they stay without a viewer.
+const AUDIENCES_MAX: u64 = 256;
+const AUDIENCE_IDLE: Duration = Duration::from_secs(60);
+
+/// The viewers of all broadcasts in this process. Cloning is cheap.
+#[derive(Clone)]
+pub(crate) struct Audiences(Cache<VideoId, Arc<Audience>>);
+
+impl Audiences {
+    pub(crate) fn new() -> Self {
+        Self(Cache::builder().max_capacity(AUDIENCES_MAX).time_to_idle(AUDIENCE_IDLE).build())
+    }
+
+    pub(crate) async fn of(&self, id: VideoId) -> Arc<Audience> {
+        self.0.get_with(id, async { Arc::new(Audience::new(id)) }).await
+    }
+
+    pub(crate) async fn viewer_count(&self, id: VideoId) -> u32 {
+        self.0.get(&id).await.map_or(0, |audience| audience.viewers().total())
+    }
+}
 
 pub(crate) struct Audience {
     id: VideoId,
@@ -76,7 +95,7 @@ pub(crate) enum PlaylistForm {
 }
 
 impl Audience {
-    pub(super) fn new(id: VideoId) -> Self {
+    fn new(id: VideoId) -> Self {
         let (state, poster) = (tokio::sync::Mutex::default(), tokio::sync::Mutex::default());
         Self { id, follower: EdgeFollower::default(), state, poster, viewers: Mutex::default() }
     }
@@ -175,7 +194,7 @@ async fn look(app: App, id: VideoId, last: Newest) -> Newest {
     let Some(broadcast) = broadcast.filter(|broadcast| !broadcast.is_over()) else { return last };
     let mut segments = last.segments.max(broadcast.reached().segments);
     if broadcast.stop.is_none() {
-        timeout(STORAGE_WAIT_MAX, claim::count_segments(&app.ring, id, &broadcast, &mut segments)).await.ok();
+        timeout(STORAGE_WAIT_MAX, count_segments(&app.ring, id, &broadcast, &mut segments)).await.ok();
     }
     if segments == last.segments {
         return last;
@@ -189,7 +208,7 @@ async fn look(app: App, id: VideoId, last: Newest) -> Newest {
 
 /// Otherwise, a crowd would wait for the first read, and each of its requests would pass the router.
 async fn prefetch(app: &App, id: VideoId, broadcast: &BroadcastRecord, number: u32) {
-    if app.live.audience(id).await.viewers().total() < PREFETCH_VIEWERS_MIN {
+    if app.audiences.of(id).await.viewers().total() < PREFETCH_VIEWERS_MIN {
         return;
     }
     let rungs = broadcast.format.iter().flat_map(|format| &format.rungs);

@@ -11,7 +11,7 @@ use tokio::{
 };
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 
-use crate::ingest::live::run::lock;
+use crate::base::lock;
 
 const INTERVAL: Duration = Duration::from_millis(100);
 /// The task ends after this time without a viewer. Players ask at least every two seconds.

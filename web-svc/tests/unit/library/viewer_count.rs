@@ -1,9 +1,9 @@
-//! Unit tests of `ingest::live::audience::viewer_count`.
+//! Unit tests of `library::live::viewer_count`.
 
 use std::time::Duration;
 
 use tokio::time::advance;
-use web_svc::ingest::live::audience::viewer_count::ViewerCount;
+use web_svc::library::live::viewer_count::ViewerCount;
 
 #[tokio::test(start_paused = true)]
 async fn viewers_behind_a_cache_count_once_until_they_leave() {

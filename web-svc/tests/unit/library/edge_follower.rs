@@ -1,13 +1,13 @@
-//! Unit tests of `ingest::live::audience::edge_follower`.
+//! Unit tests of `library::live::edge_follower`.
 
 use std::time::Duration;
 
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
-use web_svc::ingest::live::{
-    audience::edge_follower::{EdgeFollower, IDLE_MAX, Newest},
-    run::lock,
+use web_svc::{
+    base::lock,
+    library::live::edge_follower::{EdgeFollower, IDLE_MAX, Newest},
 };
 
 /// Each look takes 300 ms, and finds one more segment.

@@ -8,26 +8,25 @@ use triton_http::ApiError;
 use triton_media::live::LiveFormat;
 use triton_records::BroadcastRecord;
 
+use super::media::{PLAYLIST_FILE, segment_meta, serve_cached, text};
 use crate::{
     app::App,
     base::http::immutable_content::{self, Content, ContentMeta},
-    ingest::live::{PlaylistForm, TrackKind},
     library::{
         access::{Freshness, Playable},
-        playback::routes::media::{segment_meta, serve_cached, text},
+        live::audience::{PlaylistForm, TrackKind},
     },
 };
 
-const PLAYLIST_FILE: &str = "index.m3u8";
 const WEBVTT_TYPE: &str = "text/vtt; charset=utf-8";
 
-pub(crate) async fn dash(
+pub(super) async fn dash(
     app: &App,
     playable: &Playable,
     broadcast: &BroadcastRecord,
     headers: &HeaderMap,
 ) -> Result<Response, ApiError> {
-    let (manifest, hash) = app.live.audience(playable.id()).await.dash_manifest(app, broadcast).await;
+    let (manifest, hash) = app.audiences.of(playable.id()).await.dash_manifest(app, broadcast).await;
     let etag = immutable_content::etag(hash)?;
     let meta = ContentMeta {
         media_type: "application/dash+xml",
@@ -36,7 +35,7 @@ pub(crate) async fn dash(
     Content { etag: &etag, len_bytes: manifest.len() as u64, meta }.answer_from(&manifest, headers)
 }
 
-pub(crate) async fn file(
+pub(super) async fn file(
     app: &App,
     playable: &Playable,
     broadcast: &BroadcastRecord,
@@ -64,9 +63,9 @@ pub(crate) async fn file(
 }
 
 /// Call it for each served segment.
-pub(crate) async fn count_viewer(app: &App, playable: &Playable, rendition: &str, number: u32) {
+pub(super) async fn count_viewer(app: &App, playable: &Playable, rendition: &str, number: u32) {
     if number > 0 && rendition == LiveFormat::audio().as_str() {
-        app.live.audience(playable.id()).await.viewers().add_request(number);
+        app.audiences.of(playable.id()).await.viewers().add_request(number);
     }
 }
 
@@ -81,7 +80,7 @@ async fn captions(
     let number = file.strip_prefix("seg-").and_then(|rest| rest.strip_suffix(".vtt")?.parse().ok());
     let number: u32 = number.filter(|number| *number > 0).ok_or_else(missing)?;
     // Captions are stored first. So those of a segment that exists before they are read can no longer appear.
-    let is_listed = number <= app.live.audience(playable.id()).await.segments(app, broadcast).await;
+    let is_listed = number <= app.audiences.of(playable.id()).await.segments(app, broadcast).await;
     let playable = &playable.renewed(app).await?;
     if broadcast.has_captions() {
         let meta = ContentMeta {
@@ -121,7 +120,7 @@ async fn playlist(
     } else {
         PlaylistForm::Whole
     };
-    let (edge, playlist) = app.live.audience(playable.id()).await.playlist(app, broadcast, kind, form).await;
+    let (edge, playlist) = app.audiences.of(playable.id()).await.playlist(app, broadcast, kind, form).await;
     let etag = immutable_content::etag(format_args!("{form:?}-{}-{}", edge.segments, !edge.is_over))?;
     let cache_control = playable.cache_control(Freshness::Revalidate, app.now());
     let meta = ContentMeta { media_type: "application/vnd.apple.mpegurl", cache_control };
