@@ -146,6 +146,7 @@ fn open_routes() -> OpenApiRouter<App> {
         .merge(notices::routes::routes())
         .merge(mail::routes::routes())
         .merge(webhooks::routes::routes())
+        .merge(machines::routes::open_routes())
 }
 
 /// The routes for players and platforms, which ignore sessions.

@@ -7,6 +7,7 @@ use triton_api::{
     rest::{
         certificate::{self, CertificateRenewal},
         health::{Health, MachineName, RetriedVideos, route},
+        site::{self, NextSteps},
     },
 };
 use triton_cluster::Cluster;
@@ -18,7 +19,7 @@ use triton_http::{
 use utoipa::openapi::OpenApi;
 use utoipa_axum::router::OpenApiRouter;
 
-use super::{facts, failed_videos::Retries, names, verdicts};
+use super::{facts, failed_videos::Retries, names, next_steps, verdicts};
 use crate::{
     app::App,
     config::CertificateSource,
@@ -35,6 +36,11 @@ struct Machines {
 /// The routes, with their API documentation (tag `cluster`).
 pub(crate) fn routes<S: Clone + Send + Sync + 'static>(app: App, cluster: Cluster) -> OpenApiRouter<S> {
     table().with_state(Machines { app, cluster, retries: Retries::default() })
+}
+
+/// The route that checks its caller by itself.
+pub(crate) fn open_routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(show_next_steps))
 }
 
 /// The API document of these routes only.
@@ -114,4 +120,18 @@ async fn renew_certificate(State(Machines { app, .. }): State<Machines>) -> Resu
         return Ok(Json(CertificateRenewal { ordered: true }));
     }
     Ok(Json(CertificateRenewal { ordered: false }))
+}
+
+/// Get the state of the steps that follow the setup.
+#[utoipa::path(
+    get, path = site::route::NEXT_STEPS, tag = "site", operation_id = "showNextSteps",
+    responses(
+        (status = 200, description = "The state of each step.", body = NextSteps),
+        (status = 401, description = "Nobody is signed in."),
+        (status = 403, description = "Only administrators can see the steps."),
+    )
+)]
+async fn show_next_steps(State(app): State<App>, caller: Identity) -> Result<Json<NextSteps>, ApiError> {
+    caller.require_admin()?;
+    Ok(Json(next_steps::read(&app).await?))
 }

@@ -1,6 +1,6 @@
 //! The routes for collections, with their entries, loans and feeds.
 
-mod collection_routes;
+pub(crate) mod collection_routes;
 pub(crate) mod entry_routes;
 mod feed;
 mod loan_routes;
@@ -12,8 +12,8 @@ use crate::app::App;
 
 pub(crate) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
-        .routes(routes!(collection_routes::list, collection_routes::create))
-        .routes(routes!(collection_routes::show, collection_routes::edit, collection_routes::delete))
+        .routes(routes!(collection_routes::create))
+        .routes(routes!(collection_routes::show))
         .routes(routes!(collection_routes::saved))
         .routes(routes!(collection_routes::pin, collection_routes::unpin))
         .routes(routes!(entry_routes::list, entry_routes::place))

@@ -5,10 +5,7 @@ use http::{HeaderMap, StatusCode, header::LOCATION};
 use jiff::Timestamp;
 use triton_api::{
     CollectionId, LinkId, Page,
-    rest::{
-        hand_in::{HandInLink, HandInLinkPatch, HandInLinkQuery, MissingHandIns, MissingQuery, NewHandInLink, route},
-        mail::Reminded,
-    },
+    rest::hand_in::{HandInLink, HandInLinkPatch, HandInLinkQuery, MissingHandIns, MissingQuery, NewHandInLink, route},
 };
 use triton_http::{
     ApiError,
@@ -25,7 +22,6 @@ use crate::{
         access::{AuthorizedCollection, Manage},
         links::{assignments, hand_ins},
     },
-    messages::mail::reminders,
 };
 
 async fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> Result<HandInLink, ApiError> {
@@ -178,24 +174,4 @@ pub(super) async fn missing(
     Query(MissingQuery { group }): Query<MissingQuery>,
 ) -> Result<Json<MissingHandIns>, ApiError> {
     hand_ins::missing(&app, &caller, &collection, link_id, group).await.map(Json)
-}
-
-/// Remind the people who have not handed in.
-///
-/// They get a notice, and a mail unless they have unsubscribed. Each link can send one reminder a day.
-#[utoipa::path(
-    post, path = route::REMINDERS, tag = "collections", operation_id = "remindToHandIn", params(("id" = CollectionId, Path, description = "The id of the collection."), ("link_id" = LinkId, Path, description = "The id of the link.")),
-    responses(
-        (status = 200, description = "The people are reminded.", body = Reminded),
-        (status = 404, description = "The collection or the link does not exist, or somebody has ended the link."),
-        (status = 409, description = "The link is closed or not listed, or a service is too old for such reminders."),
-        (status = 429, description = "The last reminder is less than a day old."),
-    )
-)]
-pub(super) async fn remind(
-    State(app): State<App>,
-    AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
-    Path(LinkPath { link_id }): Path<LinkPath>,
-) -> Result<Json<Reminded>, ApiError> {
-    Box::pin(reminders::remind_to_hand_in(&app, &caller, &collection, link_id)).await.map(Json)
 }

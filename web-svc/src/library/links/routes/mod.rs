@@ -2,7 +2,7 @@
 
 mod guest_link_routes;
 mod hand_in_routes;
-mod share_links;
+pub(crate) mod share_links;
 mod stream_link_routes;
 
 use triton_http::routes;
@@ -23,7 +23,6 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(hand_in_routes::list, hand_in_routes::create))
         .routes(routes!(hand_in_routes::show, hand_in_routes::edit, hand_in_routes::delete))
         .routes(routes!(hand_in_routes::missing))
-        .routes(routes!(hand_in_routes::remind))
         .routes(routes!(stream_link_routes::list, stream_link_routes::create))
         .routes(routes!(stream_link_routes::delete))
         .routes(routes!(stream_link_routes::open))

@@ -25,8 +25,8 @@ use crate::{
 };
 
 #[derive(Debug, Deserialize)]
-pub(super) struct LinkPath {
-    pub(super) link_id: LinkId,
+pub(crate) struct LinkPath {
+    pub(crate) link_id: LinkId,
 }
 
 /// Converts a link to its API type. Its page is in `folder`.

@@ -14,7 +14,6 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(oembed::oembed))
         .routes(routes!(site_routes::show, site_routes::edit))
-        .routes(routes!(site_routes::show_next_steps))
         .routes(routes!(site_routes::put_logo, site_routes::delete_logo))
 }
 

@@ -11,7 +11,7 @@ use triton_api::{
     ProblemType,
     rest::{
         schema::Binary,
-        site::{LOGO_BYTES_MAX, NextSteps, Site, SitePatch, route},
+        site::{LOGO_BYTES_MAX, Site, SitePatch, route},
     },
 };
 use triton_http::{
@@ -29,7 +29,6 @@ use crate::{
         site::{self, Changed, logo},
         videos::routes::posters::read_body,
     },
-    operation::machines::next_steps,
 };
 
 /// Limits concurrent uploads of logos, because each of them keeps a picture in memory.
@@ -61,20 +60,6 @@ pub(super) async fn edit(State(app): State<App>, caller: Identity, request: Requ
     let request = from_admin(&caller, request).await?;
     let Json(patch) = <Json<SitePatch> as FromRequest<()>>::from_request(request, &()).await?;
     site::edit(&app, &patch).await.map(saved)
-}
-
-/// Get the state of the steps that follow the setup.
-#[utoipa::path(
-    get, path = route::NEXT_STEPS, tag = "site", operation_id = "showNextSteps",
-    responses(
-        (status = 200, description = "The state of each step.", body = NextSteps),
-        (status = 401, description = "Nobody is signed in."),
-        (status = 403, description = "Only administrators can see the steps."),
-    )
-)]
-pub(super) async fn show_next_steps(State(app): State<App>, caller: Identity) -> Result<Json<NextSteps>, ApiError> {
-    caller.require_admin()?;
-    Ok(Json(next_steps::read(&app).await?))
 }
 
 /// Get the logo of the site.

@@ -11,7 +11,6 @@ use triton_api::{
     CollectionId, UserId, VideoId,
     rest::{
         editing::VersionQuery,
-        mail::{self, Reminded},
         statistics::{AttendancePage, AttendanceQuery, CsvQuery, EverybodyQuery, PlayReport, route},
         video::ShowQuery,
     },
@@ -28,7 +27,6 @@ use crate::{
         access::{Authorized, AuthorizedCollection, Manage, Watch, loan_view::recording_collection},
         videos::routes::video_list::page_limit,
     },
-    messages::mail::reminders,
     teaching::statistics::attendance::{self, Lesson, own_progress},
 };
 
@@ -83,27 +81,6 @@ pub(super) async fn list(
     let limit = page_limit(query.limit)? as usize;
     let videos = attended_videos_of(&app, &caller, &collection).await?;
     Ok(Json(attendance::page(&app, &caller, &collection, videos, query, limit).await?))
-}
-
-/// Remind the people who have not watched a collection.
-///
-/// Everybody in the audience who has not finished all its videos gets a notice. Those with an address also get a mail, unless
-/// they have unsubscribed. A collection can send one reminder a day.
-#[utoipa::path(
-    post, path = mail::route::REMINDERS, tag = "collections", operation_id = "remind", params(("id" = CollectionId, Path, description = "The id of the collection.")),
-    responses(
-        (status = 200, description = "The people are reminded.", body = Reminded),
-        (status = 404, description = "The collection does not exist."),
-        (status = 409, description = "The collection records no attendance, has no video that its audience can watch, has ended or is archived."),
-        (status = 429, description = "The last reminder is less than a day old."),
-    )
-)]
-pub(super) async fn remind(
-    State(app): State<App>,
-    AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
-) -> Result<Json<Reminded>, ApiError> {
-    let videos = attended_videos_of(&app, &caller, &collection).await?;
-    Ok(Json(Box::pin(reminders::remind(&app, &caller, &collection, &videos)).await?))
 }
 
 /// Download the people who have watched the videos of a collection.

@@ -1,6 +1,7 @@
 //! The routes for statistics and attendance.
 
 mod attendance_routes;
+mod attended_collections;
 mod csv_tables;
 mod figure_routes;
 mod played_route;
@@ -27,7 +28,8 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(progress_routes::of_collection))
         .routes(routes!(attendance_routes::list))
         .routes(routes!(attendance_routes::list_as_csv))
-        .routes(routes!(attendance_routes::remind))
+        .routes(routes!(attended_collections::list))
+        .routes(routes!(attended_collections::edit, attended_collections::delete))
 }
 
 /// The route for players. Unlike the other media routes, it needs the caller's identity.
@@ -43,7 +45,7 @@ async fn videos_of(app: &App, caller: &Identity, collection: &CollectionRecord) 
 }
 
 /// The videos whose attendance the collection records: its own and the lent ones, in its order.
-async fn attended_videos_of(
+pub(crate) async fn attended_videos_of(
     app: &App,
     caller: &Identity,
     collection: &CollectionRecord,

@@ -1,4 +1,6 @@
-//! Sends a test mail past the outbox, and explains a failure.
+//! The routes for mail. A test mail bypasses the outbox, and its result explains a failure.
+
+mod reminder_routes;
 
 use std::time::Duration;
 
@@ -17,7 +19,10 @@ use super::{
 use crate::{app::App, library::site};
 
 pub(crate) fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(test))
+    OpenApiRouter::new()
+        .routes(routes!(test))
+        .routes(routes!(reminder_routes::remind))
+        .routes(routes!(reminder_routes::remind_to_hand_in))
 }
 
 /// The page waits 20 seconds for an answer.
