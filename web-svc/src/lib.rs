@@ -1,6 +1,5 @@
 //! TritonTube's web service: REST API, uploads, transcode pipeline, cluster control and the embedded web page.
 
-mod app;
 pub mod base;
 pub mod config;
 pub mod ingest;

@@ -1,14 +1,12 @@
 //! Tests that the modules of web-svc use each other as ARCHITECTURE.md describes.
 
 use std::{
-    collections::HashMap,
     fs,
     path::{Path, PathBuf},
 };
 
-/// From the lowest to the highest. `routes` stands for the handlers of all features.
-const LAYERS: [&str; 9] =
-    ["base", "library", "ingest", "teaching", "messages", "config", "operation", "routes", "service"];
+/// From the lowest to the highest.
+const LAYERS: [&str; 8] = ["base", "library", "ingest", "teaching", "messages", "config", "operation", "service"];
 const ENTRIES_MAX: usize = 12;
 
 type ModulePath = Vec<String>;
@@ -19,8 +17,8 @@ fn no_import_points_to_a_higher_layer() {
     for (module, text) in modules() {
         let Some(own) = layer(&module) else { continue };
         for used in used_paths(&module, &text) {
-            // The state of the service has a part of every layer.
-            if used.first().is_some_and(|first| first != "app") && layer(&used).is_none_or(|other| other > own) {
+            let may_use_handlers = is_in_routes(&module) || module[0] == "service";
+            if layer(&used).is_none_or(|other| other > own) || (is_in_routes(&used) && !may_use_handlers) {
                 wrong.push(format!("{} uses {}", module.join("::"), used.join("::")));
             }
         }
@@ -31,8 +29,7 @@ fn no_import_points_to_a_higher_layer() {
 #[test]
 fn handlers_are_in_the_routes_of_their_feature() {
     for (module, text) in modules() {
-        let is_in_routes = module.get(2).is_some_and(|name| name == "routes");
-        assert!(is_in_routes || !text.contains("#[utoipa::path"), "{module:?} has a handler");
+        assert!(is_in_routes(&module) || !text.contains("#[utoipa::path"), "{module:?} has a handler");
     }
 }
 
@@ -55,26 +52,7 @@ fn uploads_and_jobs_stay_apart() {
         };
         let is_other = |path: &ModulePath| path.get(1).is_some_and(|name| name == other);
         assert!(!used_paths(&module, &text).iter().any(is_other), "{module:?} uses {other}");
-        assert!(!text.contains(&format!("app.{other}")), "{module:?} uses {other}");
     }
-}
-
-#[test]
-fn no_layer_reads_the_state_of_a_higher_one() {
-    let owners = layers_of_fields();
-    assert_eq!(owners.get("live").map(|owner| LAYERS[*owner]), Some("ingest"), "the fields of the state are not found");
-    let mut wrong = Vec::new();
-    for (module, text) in modules() {
-        let Some(own) = layer(&module) else { continue };
-        // The formatter may break a line before the dot.
-        for rest in text.split("app").filter_map(|rest| rest.trim_start().strip_prefix('.')) {
-            if let Some(field) = words(rest).next().filter(|field| owners.get(*field).is_some_and(|owner| *owner > own))
-            {
-                wrong.push(format!("{} reads app.{field}", module.join("::")));
-            }
-        }
-    }
-    assert!(wrong.is_empty(), "see the layers in ARCHITECTURE.md: {wrong:#?}");
 }
 
 #[test]
@@ -87,25 +65,11 @@ fn nested_relative_and_inline_paths_are_found() {
 }
 
 fn layer(path: &[String]) -> Option<usize> {
-    let name = if path.get(2).is_some_and(|name| name == "routes") { "routes" } else { path.first()? };
-    LAYERS.iter().position(|layer| *layer == name)
+    LAYERS.iter().position(|layer| path.first().is_some_and(|name| name == layer))
 }
 
-/// The fields of the state whose types belong to a layer.
-fn layers_of_fields() -> HashMap<String, usize> {
-    let text = fs::read_to_string(source().join("app.rs")).unwrap();
-    let imports = used_paths(&[], &text);
-    let layer_of_type = |name| layer(imports.iter().find(|path| path.last().is_some_and(|last| last == name))?);
-    let declarations = text.lines().filter(|line| line.starts_with("    pub") && line.ends_with(','));
-    let fields = declarations.filter_map(|line| {
-        let (name, of_type) = line.split_once(": ")?;
-        Some((words(name).last()?.to_owned(), words(of_type).filter_map(layer_of_type).max()?))
-    });
-    fields.collect()
-}
-
-fn words(text: &str) -> impl Iterator<Item = &str> {
-    text.split(|c: char| !c.is_alphanumeric() && c != '_')
+fn is_in_routes(path: &[String]) -> bool {
+    path.get(2).is_some_and(|name| name == "routes")
 }
 
 fn source() -> PathBuf {

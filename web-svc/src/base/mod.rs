@@ -4,8 +4,11 @@ pub mod catalogue;
 pub(crate) mod events;
 pub mod http;
 pub(crate) mod running_time;
+pub(crate) mod state;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
+
+pub use self::state::Base;
 
 /// Locks a value that is consistent between any two statements, and so also after a panic.
 pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {

@@ -34,6 +34,7 @@ use triton_ring::hot_cache;
 use self::embed_origins::EmbedOrigins;
 use crate::{
     ingest::speech::ModelChoice,
+    library::site::PageFiles,
     messages::{
         mail::smtp::Smtp,
         webhooks::{address_rule::AddressRule, sender::Sender},
@@ -57,9 +58,6 @@ const BOOTSTRAP_TIMEOUT: Duration = Duration::from_secs(30);
 /// The shortest time between two replacements or returns of one storage node, whatever `--replace-after-seconds` says.
 const REPLACE_INTERVAL_MIN: Duration = Duration::from_secs(60);
 const NO_PAGE: PageFiles = |_| None;
-
-/// Returns the file of the web page that has this path.
-pub type PageFiles = fn(&str) -> Option<rust_embed::EmbeddedFile>;
 
 /// TritonTube's web service: upload, transcode and play videos; without any flag all in one process.
 #[derive(Debug, Clone, Parser)]

@@ -3,4 +3,7 @@
 pub mod jobs;
 pub mod live;
 pub mod speech;
+pub(crate) mod state;
 pub mod uploads;
+
+pub use self::state::Ingest;

@@ -7,6 +7,9 @@ pub mod live;
 pub mod playback;
 pub mod search;
 pub mod site;
+pub(crate) mod state;
 pub mod streams;
 pub(crate) mod table_import;
 pub mod videos;
+
+pub use self::state::Library;

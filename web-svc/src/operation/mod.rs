@@ -4,5 +4,8 @@ pub mod backup;
 pub mod experience;
 pub mod https;
 pub mod machines;
+pub(crate) mod state;
 pub mod transfer;
 pub(crate) mod upkeep;
+
+pub use self::state::Operations;

@@ -8,23 +8,25 @@ use triton_cluster::Cluster;
 use triton_http::background::run_counted;
 use triton_metadata::journal::Term;
 
+use super::state;
 use crate::{
-    app::App,
     ingest::{
+        Ingest,
         jobs::reaper::Reaper,
         live::{Finisher, Silences},
     },
-    library::videos::lifecycle::backlog::Backlog,
-    messages::{notices::mailer::NoticeMailer, outbox::Courier},
+    library::{Library, videos::lifecycle::backlog::Backlog},
+    messages::{Messages, notices::mailer::NoticeMailer, outbox::Courier},
     operation::{
+        Operations,
         machines::{HealthRecorder, QueueGauges},
         upkeep::{deletion_days::DeletionDays, janitor::Janitor, packing::Packer, recording_times::RecordingTimes},
     },
-    teaching::{comments::sweep::CommentSweep, lti::members::MemberRounds, statistics::Sweeper},
+    teaching::{Teaching, comments::sweep::CommentSweep, lti::members::MemberRounds, statistics::Sweeper},
 };
 
 /// Leads whenever this process is elected, until `app.shutdown`.
-pub(crate) async fn run(app: App, cluster: Cluster) {
+pub(crate) async fn run(app: Operations, cluster: Cluster) {
     metrics::gauge!("triton_leads").set(0);
     QueueGauges::clear();
     let mut term = app.membership.term();
@@ -49,9 +51,9 @@ pub(crate) async fn run(app: App, cluster: Cluster) {
 }
 
 /// Runs the leader's tasks until the term ends. The journal refuses later changes of tasks that are still running.
-async fn serve_term(app: &App, cluster: &Cluster, term: &mut watch::Receiver<Option<Term>>, current: Term) {
+async fn serve_term(app: &Operations, cluster: &Cluster, term: &mut watch::Receiver<Option<Term>>, current: Term) {
     let ended = app.shutdown.child_token();
-    let app = app.in_term(current.clone(), ended.clone());
+    let app = state::in_term(app, current.clone(), ended.clone());
     let cluster = cluster.in_term(Arc::clone(&app.journal));
     let panics = metrics::counter!("triton_leader_duties_lost_total");
     let watch_term = async {
@@ -66,18 +68,18 @@ async fn serve_term(app: &App, cluster: &Cluster, term: &mut watch::Receiver<Opt
         watch_term,
         cluster.lead(app.ring.clone(), ended.clone()),
         run_counted(Janitor::new(app.clone()), ended.clone(), panics.clone()),
-        Courier::run(app.clone(), panics.clone()),
-        run_counted(NoticeMailer::new(app.clone()), ended.clone(), panics.clone()),
-        run_counted(MemberRounds(app.clone()), ended.clone(), panics.clone()),
+        Courier::run(Messages::clone(&app), panics.clone()),
+        run_counted(NoticeMailer::new(Messages::clone(&app)), ended.clone(), panics.clone()),
+        run_counted(MemberRounds(Teaching::clone(&app)), ended.clone(), panics.clone()),
         run_counted(Packer::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(RecordingTimes::new(app.clone()), ended.clone(), panics.clone()),
-        run_counted(Sweeper::new(app.clone()), ended.clone(), panics.clone()),
-        run_counted(CommentSweep::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(Sweeper::new(Teaching::clone(&app)), ended.clone(), panics.clone()),
+        run_counted(CommentSweep::new(Teaching::clone(&app)), ended.clone(), panics.clone()),
         run_counted(DeletionDays::new(app.clone()), ended.clone(), panics.clone()),
-        run_counted(Backlog::new(app.clone()), ended.clone(), panics.clone()),
-        run_counted(Silences::new(app.clone()), ended.clone(), panics.clone()),
-        run_counted(Finisher::new(app.clone()), ended.clone(), panics.clone()),
-        run_counted(Reaper::new(app.clone()), ended.clone(), panics.clone()),
+        run_counted(Backlog::new(Library::clone(&app)), ended.clone(), panics.clone()),
+        run_counted(Silences::new(Ingest::clone(&app)), ended.clone(), panics.clone()),
+        run_counted(Finisher::new(Ingest::clone(&app)), ended.clone(), panics.clone()),
+        run_counted(Reaper::new(Ingest::clone(&app)), ended.clone(), panics.clone()),
         run_counted(QueueGauges::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(HealthRecorder::new(app.clone(), cluster.clone()), ended.clone(), panics.clone()),
         run_counted(ExpiredRecords::new(app.store.clone(), Arc::clone(&app.journal)), ended.clone(), panics.clone()),

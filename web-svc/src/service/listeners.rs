@@ -25,10 +25,9 @@ use triton_http::{
 
 use super::StartError;
 use crate::{
-    app::App,
     config::{CertificateSource, Config, RtmpAddresses, TlsSettings},
-    ingest::live,
-    operation::https::Renewer,
+    ingest::{Ingest, live},
+    operation::{Operations, https::Renewer},
 };
 
 /// The ports for HTTP. They answer probes while the service starts.
@@ -113,12 +112,12 @@ impl RtmpListeners {
         Ok(Self { addresses: RtmpAddresses { plain: plain_address, encrypted: encrypted_address }, plain, encrypted })
     }
 
-    pub(super) fn spawn(self, tasks: &TaskTracker, app: &App, proxies: &TrustedProxies) {
+    pub(super) fn spawn(self, tasks: &TaskTracker, app: &Operations, proxies: &TrustedProxies) {
         if let Some(listener) = self.plain {
-            tasks.spawn(live::listener::serve(app.clone(), listener, None, proxies.clone()).boxed());
+            tasks.spawn(live::listener::serve(Ingest::clone(app), listener, None, proxies.clone()).boxed());
         }
         if let Some((listener, https)) = self.encrypted.zip(app.https.clone()) {
-            tasks.spawn(live::listener::serve(app.clone(), listener, Some(https.tls), proxies.clone()).boxed());
+            tasks.spawn(live::listener::serve(Ingest::clone(app), listener, Some(https.tls), proxies.clone()).boxed());
         }
     }
 }

@@ -10,6 +10,7 @@ pub(crate) mod open_storage;
 pub mod recover;
 pub mod router;
 pub mod send_queues;
+mod state;
 mod work_dir;
 
 use std::{
@@ -23,7 +24,6 @@ use futures_util::{
     FutureExt as _,
     future::{LocalBoxFuture, OptionFuture},
 };
-use tokio::sync::Semaphore;
 use tokio_util::{
     sync::CancellationToken,
     task::{AbortOnDropHandle, TaskTracker},
@@ -35,15 +35,14 @@ use triton_api::{
 };
 use triton_cluster::Cluster;
 use triton_http::{
-    SiteGuard, background, process_memory,
+    SiteGuard, background,
     server::{health_routes::Readiness, listener::Drained, shutdown::StopState},
 };
-use triton_media::{Pipeline, Settings, sandbox::Sandbox};
 use triton_metadata::{
     journal::Journal,
     store::{Store, caption_index::CaptionIndex},
 };
-use triton_ring::{Ring, hot_cache::HotCache};
+use triton_ring::Ring;
 use uuid::Uuid;
 
 use self::{
@@ -53,37 +52,21 @@ use self::{
     work_dir::WorkDir,
 };
 use crate::{
-    app::{App, AppParts},
-    base::{http::admission::Admission, running_time::RunningTimeCounter},
     config::{Config, Role, RtmpAddresses},
     ingest::{
+        Ingest,
         jobs::Worker,
-        live::{self, Live},
-        speech::{ModelChoice, Preparer, Speech},
-        uploads::{UploadCleaner, Uploads},
+        live,
+        speech::{ModelChoice, Preparer},
+        uploads::UploadCleaner,
     },
-    library::{
-        live::audience::Audiences,
-        playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
-        search::caption_indexer::CaptionIndexer,
-        streams::Ports,
-        videos::{
-            followers::Followers,
-            job_summary::JobSummaries,
-            lifecycle::{backlog::Beginning, forecast::Forecast},
-            watch_positions::PositionWriter,
-        },
-    },
+    library::{Library, playback::original_server::Sources, search::caption_indexer::CaptionIndexer},
     operation::{
-        experience,
+        Operations, experience,
         https::{Renewer, routes::HttpsSite},
     },
     service::{move_storage::move_storage, recover::recover},
-    teaching::{
-        comments::{CommentRates, SharedThreads},
-        people::{task_marks::HeldMarks, tasks::InterruptedTasks},
-        statistics::{self, Reports},
-    },
+    teaching::{Teaching, people::tasks::InterruptedTasks, statistics},
 };
 
 pub use self::error::StartError;
@@ -160,28 +143,35 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
     let is_on_nodes = cluster.bucket_readiness().is_none();
     let (sources, source_listener) = Sources::bind(ring.clone()).await.map_err(StartError::Sources)?;
     let accounts = accounts(config, address, &metadata, secret.clone(), smtp.is_some())?;
-    let ports = config.live.ports(rtmp_addresses);
-    let mut app =
-        build_app(config, &metadata, accounts, ring, sources.clone(), ports, &work_dir, &tasks, stop.clone()).await?;
-    app.smtp = smtp;
-    app.requests_ended = requests_ended.clone();
+    let opened = state::Opened {
+        metadata: &metadata,
+        accounts,
+        ring,
+        sources: sources.clone(),
+        rtmp_addresses,
+        smtp,
+        https: renewer.as_ref().map(|renewer| renewer.https.clone()),
+        work_dir: &work_dir,
+        tasks: &tasks,
+        shutdown: stop.clone(),
+        requests_ended: requests_ended.clone(),
+    };
+    let app = state::build(config, opened).await?;
     if let Some(renewer) = renewer {
-        app.https = Some(renewer.https.clone());
         tasks.spawn(background::run(renewer, stop.clone()));
     }
-    let app = App(Arc::new(app));
     // Uploads that arrive during shutdown are still probed, so originals must stay readable until serving has ended.
     tasks.spawn(sources.serve(source_listener, requests_ended.clone()).boxed());
     if config.role.is_none() {
         // The last requests bring reports, too.
         tasks.spawn(experience::record_until(app.clone(), requests_ended.clone()).boxed());
-        tasks.spawn(statistics::commit_until(app.clone(), requests_ended.clone()).boxed());
+        tasks.spawn(statistics::commit_until(Teaching::clone(&app), requests_ended.clone()).boxed());
     }
     let readiness = readiness(&metadata, &app.ring, &cluster);
     let service = choose_service(config, &listeners, secret, readiness, &app, &cluster).await;
     let captions = app.captions.clone();
     rtmp.spawn(&tasks, &app, &config.proxies.trusted());
-    spawn_tasks(&tasks, config, app, cluster, metadata.resignation());
+    spawn_tasks(&tasks, config, &app, cluster, metadata.resignation());
     if let Some(copies) = metadata.copies.clone() {
         tasks.spawn(background::run(copies, stop.clone()));
     }
@@ -223,91 +213,13 @@ fn accounts(
     Ok(Accounts::new(store, journal, metadata.membership.clone(), accounts_config))
 }
 
-#[expect(clippy::too_many_arguments, reason = "the parts that open before the application")]
-async fn build_app(
-    config: &Config,
-    metadata: &Metadata,
-    accounts: Accounts,
-    ring: Ring,
-    sources: Sources,
-    rtmp_ports: Ports,
-    work_dir: &WorkDir,
-    tasks: &TaskTracker,
-    stop: CancellationToken,
-) -> Result<AppParts, StartError> {
-    let (_, threads) = config.slots_and_threads();
-    let pipeline = pipeline(config, threads).await?;
-    let mut tesseract = None;
-    if config.reads_slides() {
-        match pipeline.find_tesseract().await {
-            Ok(found) => tesseract = Some(found),
-            Err(error) => {
-                tracing::warn!(%error, "this process reads no slides: install tesseract, or set --slides off");
-            }
-        }
-        metadata.membership.set_reads_slides(tesseract.is_some());
-    }
-    metadata.store.cache_records();
-    Ok(AppParts {
-        store: metadata.store.clone(),
-        captions: CaptionIndex::new(&config.data_dir.join("captions.db"), &metadata.store),
-        journal: Arc::clone(&metadata.journal),
-        accounts,
-        admission: Admission::new(config.audience.overload_delay()),
-        hot_cache: HotCache::new(ring.clone(), config.cache_bytes(), tasks.clone()),
-        ring,
-        growing: GrowingVideos::default(),
-        mp4_indexes: Mp4Indexes::default(),
-        job_summaries: JobSummaries::default(),
-        beginning: Beginning::default(),
-        forecast: Forecast::default(),
-        pipeline,
-        tesseract,
-        speech: Speech::default(),
-        sources,
-        live: Live::new(config.live.settings(config.keeps_live_frames)),
-        audiences: Audiences::new(),
-        rtmp_ports,
-        uploads: Uploads::new(config.upload_expiry_hours),
-        tasks: TaskTracker::new(),
-        held_marks: HeldMarks::default(),
-        running_time: RunningTimeCounter::new(&config.clock),
-        quota_checks: Arc::new(Semaphore::new(1)),
-        followers: Followers::default(),
-        reports: Reports::default(),
-        experience: experience::Samples::default(),
-        position_writer: PositionWriter::new(metadata.store.clone(), Arc::clone(&metadata.journal)),
-        comment_rates: CommentRates::default(),
-        shared_threads: SharedThreads::default(),
-        membership: metadata.membership.clone(),
-        process_id: metadata.membership.own_id().into(),
-        work_dir: Arc::new(work_dir.path.clone()),
-        video_disk: open_storage::video_disk(config).map(Into::into),
-        exports_dir: Arc::new(config.data_dir.join("exports")),
-        keep_jobs_for: config.keep_jobs_for(),
-        pack_after: config.pack_after(),
-        upload_bytes_max: config.upload_bytes_max,
-        queued_minutes_max: config.queued_minutes_max,
-        public_url: config.public_url.clone().map(Arc::new),
-        media_url: config.audience.media_url.clone().map(Arc::new),
-        smtp: None,
-        https: None,
-        page_files: config.page_files,
-        embed_origins: config.embed_origins().map(Into::into),
-        webhooks: config.webhook_sender(),
-        lti: crate::teaching::lti::Lti::default(),
-        shutdown: stop,
-        requests_ended: CancellationToken::new(),
-    })
-}
-
 /// A worker only reports its health. Other processes serve the whole API and the page.
 async fn choose_service(
     config: &Config,
     &Listeners { address, plain_port, ref connections, .. }: &Listeners,
     secret: Option<ClusterSecret>,
     readiness: Readiness,
-    app: &App,
+    app: &Operations,
     cluster: &Cluster,
 ) -> triton_http::Service {
     if config.role == Some(Role::Worker) {
@@ -328,7 +240,13 @@ async fn choose_service(
 }
 
 /// Starts the background tasks, which run until `app.shutdown`.
-fn spawn_tasks(tasks: &TaskTracker, config: &Config, app: App, cluster: Cluster, resignation: CancellationToken) {
+fn spawn_tasks(
+    tasks: &TaskTracker,
+    config: &Config,
+    app: &Operations,
+    cluster: Cluster,
+    resignation: CancellationToken,
+) {
     // A long upload outlasts the shutdown, and nodes refuse writes with an outdated layout.
     let (follower, ring, stop) = (cluster.clone(), app.ring.clone(), app.requests_ended.clone());
     tasks.spawn(async move { follower.follow(ring, stop).await }.boxed());
@@ -339,10 +257,10 @@ fn spawn_tasks(tasks: &TaskTracker, config: &Config, app: App, cluster: Cluster,
         tasks.spawn(leader_tasks::run(app.clone(), cluster).map(move |()| resignation.cancel()).boxed());
         let wake_streams = app.followers.clone().dispatch(app.store.subscribe());
         tasks.spawn(app.shutdown.clone().run_until_cancelled_owned(wake_streams));
-        tasks.spawn(live::report(app.clone()).boxed());
-        tasks.spawn(background::run(CaptionIndexer::new(app.clone()), app.shutdown.clone()));
-        tasks.spawn(background::run(InterruptedTasks::new(app.clone()), app.shutdown.clone()));
-        let (detached, cleaner) = (app.tasks.clone(), UploadCleaner(app.clone()));
+        tasks.spawn(live::report(Ingest::clone(app)).boxed());
+        tasks.spawn(background::run(CaptionIndexer::new(Library::clone(app)), app.shutdown.clone()));
+        tasks.spawn(background::run(InterruptedTasks::new(Teaching::clone(app)), app.shutdown.clone()));
+        let (detached, cleaner) = (app.tasks.clone(), UploadCleaner(Ingest::clone(app)));
         let stop = app.shutdown.clone();
         let requests_ended = app.requests_ended.clone();
         tasks.spawn(
@@ -355,11 +273,11 @@ fn spawn_tasks(tasks: &TaskTracker, config: &Config, app: App, cluster: Cluster,
             .boxed(),
         );
     }
-    if let Some(preparer) = Preparer::new(&app, config.speech_model(), &config.live_speech_model, &config.data_dir) {
+    if let Some(preparer) = Preparer::new(app, config.speech_model(), &config.live_speech_model, &config.data_dir) {
         tasks.spawn(background::run(preparer, app.shutdown.clone()));
     }
     let (slots, _) = config.slots_and_threads();
-    tasks.spawn(Worker::new(app, slots).run().boxed());
+    tasks.spawn(Worker::new(Ingest::clone(app), slots).run().boxed());
 }
 
 /// The description of this process for the other members of the cluster.
@@ -380,19 +298,6 @@ pub(crate) fn description(config: &Config, process: Uuid) -> cluster::Worker {
         reads_slides: None,
         overloaded_at: None,
     }
-}
-
-async fn pipeline(config: &Config, threads: u32) -> Result<Pipeline, StartError> {
-    // Test the sandbox in the data directory, because that is the directory it must protect.
-    let sandbox = Sandbox::detect(config.sandbox, config.launcher.clone(), config.data_dir.clone()).await?;
-    let confined = sandbox.to_string();
-    let (preset, av1, full_ladder) = (config.x264_preset.clone(), config.av1, config.ladder.is_full());
-    // The rest is for the service itself and for smaller tasks of ffmpeg, such as audio.
-    let encoding_bytes_max = process_memory::limit_bytes() / 4 * 3;
-    let settings = Settings { threads, encoding_bytes_max, preset, av1, full_ladder, sandbox, ..Settings::default() };
-    let pipeline = Pipeline::detect(settings).await?;
-    tracing::info!(ffmpeg = pipeline.toolchain().version(), confined, "media tools");
-    Ok(pipeline)
 }
 
 /// The service is ready if the database answers, changes can be committed, and the storage can be reached. Load

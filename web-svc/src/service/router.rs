@@ -12,15 +12,15 @@ use utoipa::openapi::OpenApi;
 use utoipa_axum::router::OpenApiRouter;
 
 use crate::{
-    app::App,
     base::http::{admission, cross_origin, outdated_records},
-    ingest::{jobs, live, uploads},
+    ingest::{Ingest, jobs, live, uploads},
     library::{
-        access::with_grants_in_paths, collections, links, playback, search, site, streams, table_import, videos,
+        Library, access::with_grants_in_paths, collections, links, playback, search, site, streams, table_import,
+        videos,
     },
-    messages::{mail, notices, webhooks},
-    operation::{experience, https::routes::HttpsSite, machines, transfer},
-    teaching::{comments, lti, people, statistics},
+    messages::{Messages, mail, notices, webhooks},
+    operation::{Operations, experience, https::routes::HttpsSite, machines, transfer},
+    teaching::{Teaching, comments, lti, people, statistics},
 };
 
 /// The service's name in metrics and logs.
@@ -28,13 +28,15 @@ const NAME: &str = "web-svc";
 
 /// Assembles the whole service.
 pub(crate) fn service(
-    app: App,
+    app: Operations,
     cluster: &Cluster,
     readiness: health_routes::Readiness,
     guard: SiteGuard,
     https: Option<HttpsSite>,
 ) -> Service {
-    let (player, accounts, cluster) = (app.clone(), app.accounts.clone(), cluster.clone());
+    let player = Library::clone(&app);
+    let accounts = app.accounts.clone();
+    let cluster = cluster.clone();
     let tables = move || route_tables(&app, &cluster, readiness.clone());
     let [open, media, admin, mut service] = bare_routes::without_descriptions(&tables).map(Router::from);
     let https = https.map(Arc::new);
@@ -65,18 +67,17 @@ pub(crate) fn service(
 }
 
 /// The routes for everybody, for players, for administrators, and those of the health.
-fn route_tables(app: &App, cluster: &Cluster, readiness: health_routes::Readiness) -> [OpenApiRouter; 4] {
-    let open = open_routes()
-        .with_state(app.clone())
+fn route_tables(app: &Operations, cluster: &Cluster, readiness: health_routes::Readiness) -> [OpenApiRouter; 4] {
+    let open = open_routes(Some(app))
         .merge(triton_accounts::routes().with_state(app.accounts.clone()))
-        .merge(statistics::routes::player_routes().with_state(app.clone()));
+        .merge(statistics::routes::player_routes().with_state(Teaching::clone(app)));
     let admin = jobs::routes::routes()
-        .merge(experience::routes::admin_routes())
-        .with_state(app.clone())
+        .with_state(Ingest::clone(app))
+        .merge(experience::routes::admin_routes().with_state(app.clone()))
         .merge(cluster.routes())
         .merge(machines::routes::routes(app.clone(), cluster.clone()))
         .merge(transfer::routes::routes(app.clone(), cluster.clone()));
-    [open, media_routes().with_state(app.clone()), admin, health_routes::routes(readiness)]
+    [open, media_routes(Some(app)), admin, health_routes::routes(readiness)]
 }
 
 /// The service of a worker, which only reports its health.
@@ -89,11 +90,11 @@ pub fn worker_service(readiness: health_routes::Readiness) -> Service {
 pub fn openapi() -> OpenApi {
     let service = health_routes::routes::<()>(health_routes::Readiness::new(|| async { Ok(()) })).into_openapi();
     assemble(
-        open_routes().into_openapi(),
+        open_routes(None).into_openapi(),
         [
             triton_accounts::routes().into_openapi(),
             statistics::routes::player_routes().into_openapi(),
-            media_routes().into_openapi(),
+            media_routes(None).into_openapi(),
             jobs::routes::routes().into_openapi(),
             experience::routes::admin_routes().into_openapi(),
             triton_cluster::document(),
@@ -111,7 +112,7 @@ fn assemble<const N: usize>(document: OpenApi, others: [OpenApi; N]) -> OpenApi 
 }
 
 /// The routes for everybody. Each handler checks what its caller may do.
-fn open_routes() -> OpenApiRouter<App> {
+fn open_routes(app: Option<&Operations>) -> OpenApiRouter {
     let base = document::base(
         "TritonTube",
         "Upload, transcode and play videos. Times use RFC 3339, sizes are bytes, and errors are RFC 9457 problems.",
@@ -128,33 +129,41 @@ fn open_routes() -> OpenApiRouter<App> {
             ("cluster", "Storage nodes, rebalancing, jobs and metadata, for operators."),
         ],
     );
-    OpenApiRouter::with_openapi(base)
-        .merge(videos::routes::routes())
+    let library = videos::routes::routes()
         .merge(playback::routes::routes())
         .merge(collections::routes::routes())
         .merge(links::routes::routes())
         .merge(streams::routes::routes())
         .merge(search::routes::routes())
         .merge(table_import::routes::routes())
-        .merge(site::routes::routes())
-        .merge(uploads::routes::routes())
-        .merge(live::routes::routes())
-        .merge(comments::routes::routes())
+        .merge(site::routes::routes());
+    let ingest = uploads::routes::routes().merge(live::routes::routes());
+    let teaching = comments::routes::routes()
         .merge(statistics::routes::routes())
         .merge(lti::routes::routes())
-        .merge(people::routes::routes())
-        .merge(notices::routes::routes())
-        .merge(mail::routes::routes())
-        .merge(webhooks::routes::routes())
-        .merge(machines::routes::open_routes())
+        .merge(people::routes::routes());
+    let messages = notices::routes::routes().merge(mail::routes::routes()).merge(webhooks::routes::routes());
+    OpenApiRouter::with_openapi(base)
+        .merge(bind(library, app.map(|app| Library::clone(app))))
+        .merge(bind(ingest, app.map(|app| Ingest::clone(app))))
+        .merge(bind(teaching, app.map(|app| Teaching::clone(app))))
+        .merge(bind(messages, app.map(|app| Messages::clone(app))))
+        .merge(bind(machines::routes::open_routes(), app.cloned()))
 }
 
 /// The routes for players and platforms, which ignore sessions.
-fn media_routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .merge(playback::routes::media_routes())
-        .merge(videos::routes::media_routes())
-        .merge(site::routes::media_routes())
-        .merge(experience::routes::media_routes())
-        .merge(lti::routes::public_routes())
+fn media_routes(app: Option<&Operations>) -> OpenApiRouter {
+    let library =
+        playback::routes::media_routes().merge(videos::routes::media_routes()).merge(site::routes::media_routes());
+    bind(library, app.map(|app| Library::clone(app)))
+        .merge(bind(lti::routes::public_routes(), app.map(|app| Teaching::clone(app))))
+        .merge(bind(experience::routes::media_routes(), app.cloned()))
+}
+
+/// Gives routes the state of their layer. Without a state, only their descriptions remain.
+fn bind<S: Clone + Send + Sync + 'static>(routes: OpenApiRouter<S>, state: Option<S>) -> OpenApiRouter {
+    match state {
+        Some(state) => routes.with_state(state),
+        None => OpenApiRouter::with_openapi(routes.into_openapi()),
+    }
 }

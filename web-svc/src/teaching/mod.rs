@@ -3,4 +3,7 @@
 pub(crate) mod comments;
 pub mod lti;
 pub(crate) mod people;
+pub(crate) mod state;
 pub mod statistics;
+
+pub use self::state::Teaching;

@@ -13,7 +13,7 @@ use triton_api::{
 use triton_metadata::journal::{Change, JournalError};
 use triton_records::{CaptionRecord, OutboxRecord, VideoRecord};
 
-use crate::app::App;
+use crate::base::Base;
 
 /// Something that webhooks can subscribe to.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -32,7 +32,7 @@ pub(crate) struct Addressed {
 
 impl Event {
     /// An event whose data describes a video, and has the fields of `more`.
-    pub(crate) fn of_video(app: &App, name: &'static str, video: &VideoRecord, more: Value) -> Self {
+    pub(crate) fn of_video(app: &Base, name: &'static str, video: &VideoRecord, more: Value) -> Self {
         let mut data = json!({
             "video_id": video.id,
             "title": video.title,
@@ -50,7 +50,7 @@ impl Event {
 
 /// Adds the notices and the events of a change of a video's media to it. This takes up to two operations.
 pub(crate) async fn announce(
-    app: &App,
+    app: &Base,
     change: Change,
     before: Option<&VideoRecord>,
     after: Option<&VideoRecord>,
@@ -60,7 +60,7 @@ pub(crate) async fn announce(
 }
 
 /// Adds events to the change that causes them. This takes one operation, and none if nobody has subscribed.
-pub(crate) async fn add_to(app: &App, change: Change, events: Vec<Event>) -> Result<Change, JournalError> {
+pub(crate) async fn add_to(app: &Base, change: Change, events: Vec<Event>) -> Result<Change, JournalError> {
     let mut addressed = Vec::new();
     for Event { name, data } in events {
         let to = subscriptions::subscribers(app, name).await.map_err(JournalError::Unavailable)?;
@@ -76,7 +76,7 @@ pub(crate) async fn add_to(app: &App, change: Change, events: Vec<Event>) -> Res
 }
 
 /// The events of a change of a video. It has no record before a broadcast, and none after its permanent deletion.
-pub(crate) fn of_video(app: &App, before: Option<&VideoRecord>, after: Option<&VideoRecord>) -> Vec<Event> {
+pub(crate) fn of_video(app: &Base, before: Option<&VideoRecord>, after: Option<&VideoRecord>) -> Vec<Event> {
     let Some(video) = after.or(before).filter(|video| video.replaces.is_none()) else { return Vec::new() };
     let began = |holds: fn(&VideoRecord) -> bool| after.is_some_and(holds) && !before.is_some_and(holds);
     let ended = |holds: fn(&VideoRecord) -> bool| before.is_some_and(holds) && !after.is_some_and(holds);

@@ -9,7 +9,7 @@ use triton_metadata::store::{Store, StoreError};
 use triton_records::RecordKey;
 use url::Url;
 
-use crate::app::App;
+use crate::base::Base;
 
 /// The record of all webhooks.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -56,7 +56,7 @@ impl fmt::Debug for Subscription {
 }
 
 /// The webhooks that want events of this type now.
-pub(super) async fn subscribers(app: &App, event: &str) -> Result<Vec<WebhookId>, StoreError> {
+pub(super) async fn subscribers(app: &Base, event: &str) -> Result<Vec<WebhookId>, StoreError> {
     let all = match all(&app.store).await {
         // A record of a newer version must not stop every upload.
         Err(StoreError::Decode { .. }) => Vec::new(),

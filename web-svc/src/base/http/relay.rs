@@ -7,11 +7,11 @@ use triton_http::ApiError;
 use triton_ring::RingError;
 
 use super::immutable_content::{self, Content, ContentMeta, RequestedPart};
-use crate::app::App;
+use crate::base::Base;
 
 /// Answers with the blob, or the requested part of it.
 pub(crate) async fn relay(
-    app: &App,
+    app: &Base,
     key: &BlobKey,
     meta: ContentMeta,
     headers: &HeaderMap,
@@ -43,7 +43,7 @@ pub(crate) async fn relay(
 
 /// Like [`relay`], for the rare requests whose answer depends on the blob's length or hash.
 async fn relay_after_head(
-    app: &App,
+    app: &Base,
     key: &BlobKey,
     meta: ContentMeta,
     headers: &HeaderMap,

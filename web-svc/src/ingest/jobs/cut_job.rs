@@ -14,7 +14,7 @@ use super::{
     stills_job::{is_stored, put},
 };
 use crate::{
-    app::App,
+    ingest::Ingest,
     library::playback::{
         generation_output::POSTER,
         mp4_index::{self, IndexError, Mp4Index},
@@ -27,7 +27,7 @@ const POSTER_PERCENTS: [u64; 3] = [10, 30, 50];
 
 /// Makes a chunk of the ladder, or of the extra set.
 pub(super) async fn chunk(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     plan: &Plan,
     source: &Source,
@@ -51,7 +51,7 @@ pub(super) async fn chunk(
 
 /// Makes the poster and the download from the finished segments, which cannot show a removed frame.
 pub(super) async fn finish(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     presentation: &Presentation,
     published: &mut Published,
@@ -64,7 +64,7 @@ pub(super) async fn finish(
 
 /// Takes the candidate with the largest file, because black and empty frames are small. Returns false if there is none.
 async fn make_poster(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     presentation: &Presentation,
     published: &Published,
@@ -85,7 +85,7 @@ async fn make_poster(
 }
 
 /// Stores the index of the download, and returns the size of the whole file.
-async fn index_download(app: &App, leased: &Leased, presentation: &Presentation) -> Result<u64, WorkError> {
+async fn index_download(app: &Ingest, leased: &Leased, presentation: &Presentation) -> Result<u64, WorkError> {
     let index = mp4_index::build(&app.ring, leased.job.video_id, leased.job.generation, presentation).await;
     let Mp4Index { head, parts } = index.map_err(|error| match error {
         IndexError::Ring(error) => error.into(),
@@ -100,7 +100,7 @@ async fn index_download(app: &App, leased: &Leased, presentation: &Presentation)
 }
 
 async fn read(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     generation: Generation,
     rendition: &RenditionName,

@@ -12,13 +12,13 @@ use triton_metadata::journal::Change;
 use triton_records::{Encoding, JobKind, JobResult};
 
 use super::{WorkError, encode_job::store_output, lease::Leased, publish::publish_beginning};
-use crate::app::App;
+use crate::ingest::Ingest;
 
 /// How often a job that should end looks for its first segment.
 const FIRST_SEGMENT_INTERVAL: Duration = Duration::from_millis(25);
 
 pub(super) async fn make(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     plan: &Plan,
     source: &Source,
@@ -70,7 +70,7 @@ async fn when_cut_short<'a>(leased: &Leased, encoding: &'a Mutex<Encoding>) -> M
 }
 
 async fn store(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     piece: EarlyPiece,
     encoding: &Mutex<Encoding>,

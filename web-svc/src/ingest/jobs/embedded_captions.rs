@@ -10,11 +10,11 @@ use triton_media::{Notice, Plan, Source, TextTrack};
 use triton_records::CaptionRecord;
 
 use super::{WorkError, lease::Leased, stills_job::should_skip};
-use crate::app::App;
+use crate::ingest::Ingest;
 
 /// Returns the stored captions, and the reasons why viewers do not get some of the text.
 pub(super) async fn extract(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     plan: &Plan,
     source: &Source,
@@ -39,7 +39,7 @@ pub(super) async fn extract(
 }
 
 async fn put(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     track: &TextTrack,
     number: usize,

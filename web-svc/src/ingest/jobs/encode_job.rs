@@ -16,7 +16,7 @@ use triton_records::{Encoding, JobKind, JobRecord, JobResult, VideoRecord};
 use triton_ring::RingError;
 
 use super::{WorkError, cut_job, job_failure::begin_again, lease::Leased, publish};
-use crate::app::App;
+use crate::ingest::Ingest;
 
 /// Segments written to the ring at the same time. Bounds a job's memory.
 const SEGMENTS_IN_FLIGHT: usize = 4;
@@ -25,7 +25,7 @@ const SEGMENTS_IN_FLIGHT: usize = 4;
 const EARLY_AUDIO_SEGMENTS: u64 = 450;
 
 pub(super) async fn video_chunk(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     plan: &Plan,
     source: &Source,
@@ -41,7 +41,7 @@ pub(super) async fn video_chunk(
 
 /// Encodes a chunk of the extra renditions (AV1), which are not part of the ladder.
 pub(super) async fn extra_chunk(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     plan: &Plan,
     source: &Source,
@@ -66,7 +66,7 @@ pub(super) async fn extra_chunk(
 
 /// Encodes an audio track. Viewers can play its beginning while the rest is being encoded.
 pub(super) async fn audio_track(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     plan: &Plan,
     source: &Source,
@@ -96,7 +96,7 @@ pub(super) async fn audio_track(
 }
 
 /// Records the segments encoded so far.
-async fn record_encoding(app: &App, leased: &Leased, encoding: Encoding) -> Result<(), WorkError> {
+async fn record_encoding(app: &Ingest, leased: &Leased, encoding: Encoding) -> Result<(), WorkError> {
     leased.write(app, Change::new(), |job| job.record_encoding(encoding)).await?;
     publish::publish_beginning(app, leased).await;
     Ok(())
@@ -111,7 +111,7 @@ fn reporter(leased: &Leased) -> impl Fn(f32) + Send + Sync + 'static {
 }
 
 /// Writes all segments to the ring and returns the job's result.
-async fn store(app: &App, leased: &Leased, encoded: &Encoded) -> Result<Option<JobResult>, WorkError> {
+async fn store(app: &Ingest, leased: &Leased, encoded: &Encoded) -> Result<Option<JobResult>, WorkError> {
     let mut tracks = Vec::with_capacity(encoded.renditions.len());
     for output in encoded.renditions.iter().filter(|output| !output.segments.is_empty()) {
         tracks.push(store_output(app, leased, output).await?);
@@ -120,7 +120,7 @@ async fn store(app: &App, leased: &Leased, encoded: &Encoded) -> Result<Option<J
 }
 
 /// Writes the finished segments of a rendition and returns its track with their sizes.
-pub(super) async fn store_output(app: &App, leased: &Leased, output: &RenditionOutput) -> Result<Track, WorkError> {
+pub(super) async fn store_output(app: &Ingest, leased: &Leased, output: &RenditionOutput) -> Result<Track, WorkError> {
     // Every part writes the init segment. The ring accepts identical content again and refuses different content, which
     // proves that the parts fit together.
     app.ring.put(&key_of(leased, output, INIT_FILE)?, output.init.clone()).await?;
@@ -141,7 +141,7 @@ pub(super) async fn store_output(app: &App, leased: &Leased, output: &RenditionO
 /// changes. So this function looks for it before it writes. If it wrote first and then met a conflict, nodes that
 /// missed the earlier write could already have stored the new content.
 async fn store_segment(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     output: &RenditionOutput,
     segment: &Segment,
@@ -157,7 +157,7 @@ async fn store_segment(
 
 /// Reads the segment that an earlier attempt stored under a key, if a reachable node has it. An outage does not stop
 /// the job.
-async fn read_earlier_segment(app: &App, key: &BlobKey) -> Result<Option<Bytes>, WorkError> {
+async fn read_earlier_segment(app: &Ingest, key: &BlobKey) -> Result<Option<Bytes>, WorkError> {
     match app.ring.read_all(key, BLOB_BYTES_MAX).await {
         Ok(content) => Ok(Some(content)),
         Err(RingError::NotFound { .. } | RingError::Unavailable { .. }) => Ok(None),

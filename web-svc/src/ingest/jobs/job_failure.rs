@@ -17,7 +17,7 @@ use triton_records::{Event, JobKind, JobRecord};
 
 use super::{WorkError, lease::Leased, slides_job, speech_job};
 use crate::{
-    app::App,
+    ingest::Ingest,
     library::videos::lifecycle::{Commit, generation, timelines},
 };
 
@@ -27,7 +27,7 @@ const BACKOFF: Duration = Duration::from_secs(2);
 const OUTAGE_PAUSE: Duration = Duration::from_secs(8);
 
 /// Records a failed attempt.
-pub(super) async fn failed(app: &App, leased: &Leased, error: &WorkError) -> Result<(), WorkError> {
+pub(super) async fn failed(app: &Ingest, leased: &Leased, error: &WorkError) -> Result<(), WorkError> {
     let failures = leased.job.failures;
     tracing::warn!(cause = error_chain(error), earlier_failures = failures, "an attempt failed");
     if let WorkError::Journal(JournalError::Conflict { .. }) = error {
@@ -70,7 +70,13 @@ pub fn pause_after(attempts: u32) -> Duration {
     BACKOFF * 2_u32.pow(attempts.clamp(1, 6) - 1)
 }
 
-async fn retry(app: &App, leased: &Leased, failures: u32, pause: Duration, last_error: &str) -> Result<(), WorkError> {
+async fn retry(
+    app: &Ingest,
+    leased: &Leased,
+    failures: u32,
+    pause: Duration,
+    last_error: &str,
+) -> Result<(), WorkError> {
     let pause = SignedDuration::try_from(jittered(pause)).unwrap_or(SignedDuration::ZERO);
     leased
         .write(app, Change::new(), |job| {
@@ -86,7 +92,7 @@ async fn retry(app: &App, leased: &Leased, failures: u32, pause: Duration, last_
 
 /// Ends a job that the video does not need, without a result. Manifests list only complete renditions, so they omit an
 /// extra one with this gap.
-async fn skip(app: &App, leased: &Leased, last_error: &str) -> Result<(), WorkError> {
+async fn skip(app: &Ingest, leased: &Leased, last_error: &str) -> Result<(), WorkError> {
     tracing::error!(last_error, "the job gives up, and the video goes without its result");
     leased
         .write(app, Change::new(), |job| {
@@ -99,7 +105,7 @@ async fn skip(app: &App, leased: &Leased, last_error: &str) -> Result<(), WorkEr
 }
 
 /// Marks the video as failed, deletes all its jobs and schedules their output for deletion.
-async fn fail_video(app: &App, leased: &Leased, error: &WorkError) -> Result<(), WorkError> {
+async fn fail_video(app: &Ingest, leased: &Leased, error: &WorkError) -> Result<(), WorkError> {
     let (cause, reason) = explain(error);
     let video = app.store.video(leased.job.video_id).await?.ok_or(WorkError::Gone)?;
     let mut failed = video.value.clone();
@@ -122,7 +128,7 @@ async fn fail_video(app: &App, leased: &Leased, error: &WorkError) -> Result<(),
 
 /// Starts a new generation with a plan that avoids the error, and drops this one. If anything fails before that, this job
 /// still exists and is retried.
-pub(super) async fn begin_again(app: &App, leased: &Leased, plan: &Plan, error: &str) -> Result<(), WorkError> {
+pub(super) async fn begin_again(app: &Ingest, leased: &Leased, plan: &Plan, error: &str) -> Result<(), WorkError> {
     let video = app.store.video(leased.job.video_id).await?;
     let video = video.filter(|video| video.value.needs(&leased.job)).ok_or(WorkError::Gone)?;
     if video.value.state == VideoState::Ready {

@@ -20,7 +20,7 @@ use triton_metadata::journal::{Change, Expect, JournalError, Revision};
 use triton_records::{Ability, Attempt, Event, JobRecord, JobResult, Lease, RecordKey};
 
 use super::WorkError;
-use crate::app::App;
+use crate::ingest::Ingest;
 
 /// The duration of a lease without renewal.
 pub const LEASE: Duration = Duration::from_secs(20);
@@ -47,7 +47,7 @@ pub(super) struct Leased {
 
 /// Leases the most urgent job that is due, has one of these priority numbers and needs no other ability.
 pub(super) async fn lease_next(
-    app: &App,
+    app: &Ingest,
     priorities: Range<i64>,
     abilities: &[Ability],
 ) -> Result<Option<Arc<Leased>>, WorkError> {
@@ -77,7 +77,7 @@ pub(super) async fn lease_next(
 }
 
 impl Leased {
-    fn new(app: &App, key: RecordKey, job: JobRecord, revision: Revision) -> Self {
+    fn new(app: &Ingest, key: RecordKey, job: JobRecord, revision: Revision) -> Self {
         Self {
             key,
             current: Mutex::new((job.clone(), revision)),
@@ -90,7 +90,7 @@ impl Leased {
     }
 
     /// Renews the lease until the future is dropped. Cancels the work if the lease is lost.
-    pub(super) async fn keep_renewed(&self, app: &App) {
+    pub(super) async fn keep_renewed(&self, app: &Ingest) {
         let mut pause = tokio::time::interval(RENEW_EVERY);
         pause.tick().await;
         loop {
@@ -120,7 +120,7 @@ impl Leased {
     /// Edits the job's record and commits it together with `change`, if the lease still holds.
     pub(super) async fn write(
         &self,
-        app: &App,
+        app: &Ingest,
         change: Change,
         edit: impl FnOnce(&mut JobRecord),
     ) -> Result<(), WorkError> {
@@ -135,7 +135,12 @@ impl Leased {
     }
 
     /// Marks the job as done, stores its result and commits both together with `change`.
-    pub(super) async fn finish(&self, app: &App, change: Change, result: Option<JobResult>) -> Result<(), WorkError> {
+    pub(super) async fn finish(
+        &self,
+        app: &Ingest,
+        change: Change,
+        result: Option<JobResult>,
+    ) -> Result<(), WorkError> {
         self.write(app, change, |job| {
             job.state = JobState::Done;
             job.lease = None;
@@ -148,7 +153,7 @@ impl Leased {
     }
 
     /// Deletes the job together with `change`, if the lease still holds. For jobs whose result no other job needs.
-    pub(super) async fn delete(&self, app: &App, change: Change) -> Result<(), WorkError> {
+    pub(super) async fn delete(&self, app: &Ingest, change: Change) -> Result<(), WorkError> {
         let mut current = self.current.lock().await;
         self.adopt_own_write(app, &mut current).await?;
         app.journal.commit(change.delete(self.key.clone(), Expect::At(current.1))).await?;
@@ -157,7 +162,7 @@ impl Leased {
 
     /// Adopts the stored revision if this lease wrote it. When the work ends during a renewal, the renewal may be
     /// committed although its answer was dropped.
-    async fn adopt_own_write(&self, app: &App, current: &mut (JobRecord, Revision)) -> Result<(), WorkError> {
+    async fn adopt_own_write(&self, app: &Ingest, current: &mut (JobRecord, Revision)) -> Result<(), WorkError> {
         if let Some(stored) = app.store.get::<JobRecord>(&self.key).await?
             && stored.revision > current.1
             && stored.value.lease.as_ref().is_some_and(|lease| Some(lease.token) == self.token())
@@ -176,7 +181,7 @@ impl Leased {
     }
 
     /// Returns the job without counting a failure, so that another worker, or this one after a restart, can lease it.
-    pub(super) async fn release(&self, app: &App) -> Result<(), WorkError> {
+    pub(super) async fn release(&self, app: &Ingest) -> Result<(), WorkError> {
         self.write(app, Change::new(), |job| {
             job.state = JobState::Waiting;
             job.lease = None;

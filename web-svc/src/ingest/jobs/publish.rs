@@ -14,7 +14,7 @@ use triton_records::{Event, Occasion, Published, RecordKey, SourceNote, TrackRec
 
 use super::{WorkError, cut_job, lease::Leased, stills_job};
 use crate::{
-    app::App,
+    ingest::Ingest,
     library::{
         playback::generation_output::GenerationOutput,
         videos::{
@@ -28,7 +28,7 @@ use crate::{
 ///
 /// Jobs call this when they have stored new segments and when they end. If two jobs end at the same time, the later
 /// call sees the results of both. If a crash prevents a call, the next job publishes the beginning.
-pub(super) async fn publish_beginning(app: &App, leased: &Leased) {
+pub(super) async fn publish_beginning(app: &Ingest, leased: &Leased) {
     // The job's result is already recorded, so an error here does not fail the job.
     if let Err(error) = try_publish_beginning(app, leased).await
         && !error.is_cancelled()
@@ -37,7 +37,7 @@ pub(super) async fn publish_beginning(app: &App, leased: &Leased) {
     }
 }
 
-async fn try_publish_beginning(app: &App, leased: &Leased) -> Result<(), WorkError> {
+async fn try_publish_beginning(app: &Ingest, leased: &Leased) -> Result<(), WorkError> {
     let (id, generation) = (leased.job.video_id, leased.job.generation);
     let grown = lifecycle::edit(app, id, async |Stored { value: mut video, .. }| {
         // The poster comes with all other files, so nothing more changes. A long video has a thousand jobs to read.
@@ -59,7 +59,7 @@ async fn try_publish_beginning(app: &App, leased: &Leased) -> Result<(), WorkErr
 
 /// Publishes the complete ladder of the generation. The generation that played before goes to the trash. The extra
 /// renditions and the automatic captions follow later.
-pub(super) async fn publish(app: &App, leased: &Leased, plan: &Plan, source: &Source) -> Result<(), WorkError> {
+pub(super) async fn publish(app: &Ingest, leased: &Leased, plan: &Plan, source: &Source) -> Result<(), WorkError> {
     let (id, generation) = (leased.job.video_id, leased.job.generation);
     let output = GenerationOutput::of(app, id, generation).await?.ok_or(WorkError::Gone)?;
     let presentation = output.presentation(Growth::Complete);
@@ -106,7 +106,7 @@ pub(super) async fn publish(app: &App, leased: &Leased, plan: &Plan, source: &So
 }
 
 /// Adds the extra renditions that are complete to the published ones.
-pub(super) async fn publish_extra(app: &App, leased: &Leased) -> Result<(), WorkError> {
+pub(super) async fn publish_extra(app: &Ingest, leased: &Leased) -> Result<(), WorkError> {
     let (id, generation) = (leased.job.video_id, leased.job.generation);
     let output = GenerationOutput::of(app, id, generation).await?.ok_or(WorkError::Gone)?;
     let presentation = output.presentation(Growth::Complete);

@@ -17,7 +17,7 @@ use triton_metadata::{
 use triton_records::{JobRecord, RecordKey};
 
 use super::{WorkError, lease::LEASE};
-use crate::{app::App, library::videos::lifecycle::timelines};
+use crate::{ingest::Ingest, library::videos::lifecycle::timelines};
 
 /// The time between two checks.
 pub const CHECK_INTERVAL: Duration = Duration::from_secs(1);
@@ -29,12 +29,12 @@ pub type Seen = HashMap<RecordKey, (Revision, Instant)>;
 
 /// Frees jobs at intervals.
 pub(crate) struct Reaper {
-    app: App,
+    app: Ingest,
     seen: Seen,
 }
 
 impl Reaper {
-    pub(crate) fn new(app: App) -> Self {
+    pub(crate) fn new(app: Ingest) -> Self {
         Self { app, seen: Seen::new() }
     }
 }

@@ -22,11 +22,11 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 
 use crate::{
-    app::App,
+    ingest::Ingest,
     library::videos::{find, lifecycle},
 };
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Ingest> {
     OpenApiRouter::new().routes(routes!(jobs)).routes(routes!(show_timeline))
 }
 
@@ -47,7 +47,7 @@ pub(super) struct JobQuery {
     get, path = route::JOBS, tag = "cluster", operation_id = "listJobs", params(JobQuery),
     responses((status = 200, description = "A page of jobs.", body = Page<Job>))
 )]
-async fn jobs(State(app): State<App>, Query(query): Query<JobQuery>) -> Result<Json<Page<Job>>, ApiError> {
+async fn jobs(State(app): State<Ingest>, Query(query): Query<JobQuery>) -> Result<Json<Page<Job>>, ApiError> {
     let rows = app.store.jobs(query.cursor.as_deref(), PAGE).await?;
     let mut siblings: HashMap<(VideoId, Generation), Vec<JobRecord>> = HashMap::new();
     let mut titles: HashMap<VideoId, String> = HashMap::new();
@@ -81,7 +81,7 @@ async fn jobs(State(app): State<App>, Query(query): Query<JobQuery>) -> Result<J
         (status = 404, description = "The video does not exist."),
     )
 )]
-async fn show_timeline(State(app): State<App>, Path(id): Path<VideoId>) -> Result<Json<WorkTimeline>, ApiError> {
+async fn show_timeline(State(app): State<Ingest>, Path(id): Path<VideoId>) -> Result<Json<WorkTimeline>, ApiError> {
     let video = find(&app, id).await?;
     Ok(Json(lifecycle::timelines::view(&app.store, &video.value).await?))
 }

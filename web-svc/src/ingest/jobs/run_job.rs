@@ -15,10 +15,10 @@ use super::{
     publish::{self, publish, publish_extra},
     slides_job, speech_job, stills_job,
 };
-use crate::{app::App, library::videos::lifecycle::timelines};
+use crate::{ingest::Ingest, library::videos::lifecycle::timelines};
 
 /// Runs a leased job and commits its outcome. Returns true if it failed because of this machine or full storage.
-pub(super) async fn run(app: App, leased: Arc<Leased>) -> bool {
+pub(super) async fn run(app: Ingest, leased: Arc<Leased>) -> bool {
     let job = &leased.job;
     let stored = timelines::trace_of(&app.store, job.video_id, job.generation).await;
     let mut operation = Operation::job(job.kind.label(), &job.id(), job.video_id, stored.as_deref());
@@ -65,7 +65,7 @@ pub(super) async fn run(app: App, leased: Arc<Leased>) -> bool {
 }
 
 /// Other jobs keep their times in their own records until the video is published.
-async fn note_success(app: &App, job: &JobRecord) {
+async fn note_success(app: &Ingest, job: &JobRecord) {
     if matches!(job.kind, JobKind::Finalize | JobKind::FinalizeExtra) {
         timelines::note_end(app, job).await;
     } else if job.kind.rules().yields {
@@ -76,7 +76,7 @@ async fn note_success(app: &App, job: &JobRecord) {
     }
 }
 
-async fn record_failure(app: &App, leased: &Leased, error: &WorkError) {
+async fn record_failure(app: &Ingest, leased: &Leased, error: &WorkError) {
     let has_yielded = matches!(error, WorkError::Pipeline(PipelineError::Cancelled));
     let ended = if app.shutdown.is_cancelled() || has_yielded {
         leased.release(app).await
@@ -90,7 +90,7 @@ async fn record_failure(app: &App, leased: &Leased, error: &WorkError) {
     }
 }
 
-async fn work(app: &App, leased: &Leased) -> Result<(), WorkError> {
+async fn work(app: &Ingest, leased: &Leased) -> Result<(), WorkError> {
     let job = &leased.job;
     if job.lost_leases >= JobRecord::LOST_LEASES_MAX {
         return Err(WorkError::CrashesWorkers);

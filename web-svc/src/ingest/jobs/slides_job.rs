@@ -15,7 +15,7 @@ use triton_records::{DeckRecord, Event, JobKind, JobRecord, Piece, VideoRecord};
 
 use super::{WorkError, lease::Leased};
 use crate::{
-    app::App,
+    ingest::Ingest,
     library::{
         playback::presentation,
         videos::{lifecycle::Commit, store_blob},
@@ -38,7 +38,7 @@ struct Findings {
     next_ms: Option<u64>,
 }
 
-pub(super) async fn run(app: &App, leased: &Leased, video: &VideoRecord, piece: Piece) -> Result<(), WorkError> {
+pub(super) async fn run(app: &Ingest, leased: &Leased, video: &VideoRecord, piece: Piece) -> Result<(), WorkError> {
     let presentation = presentation::complete(&app.store, video.id, leased.job.generation).await?;
     let Some(small) = presentation.smallest().filter(|_| video.needs(&leased.job)) else {
         return leased.delete(app, Change::new()).await;
@@ -71,11 +71,11 @@ pub(super) async fn run(app: &App, leased: &Leased, video: &VideoRecord, piece: 
 }
 
 /// Leaves out a piece that cannot be read, and goes on with the next one.
-pub(super) async fn give_up(app: &App, leased: &Leased, piece: Piece) -> Result<(), WorkError> {
+pub(super) async fn give_up(app: &Ingest, leased: &Leased, piece: Piece) -> Result<(), WorkError> {
     finish(app, leased, piece, Findings { deck: None, has_gap: true, next_ms: Some(piece.start_ms + PIECE_MS) }).await
 }
 
-async fn load(app: &App, video: &VideoRecord) -> Result<Deck, WorkError> {
+async fn load(app: &Ingest, video: &VideoRecord) -> Result<Deck, WorkError> {
     let Some(deck) = video.slides.as_ref().and_then(|slides| slides.deck.as_ref()) else { return Ok(Deck::default()) };
     let (text, pictures) = deck.text().key(video.id).zip(deck.pictures().key(video.id)).ok_or(WorkError::Gone)?;
     let slides = stored_slides(&app.ring.read_all(&text, DECK_BYTES_MAX).await?);
@@ -83,7 +83,7 @@ async fn load(app: &App, video: &VideoRecord) -> Result<Deck, WorkError> {
 }
 
 async fn read(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     rendition: &VideoRendition,
     candidates: Vec<Candidate>,
@@ -109,7 +109,7 @@ async fn read(
 }
 
 async fn footage(
-    app: &App,
+    app: &Ingest,
     job: &JobRecord,
     rendition: &VideoRendition,
     part_ms: &Range<u64>,
@@ -123,7 +123,7 @@ async fn footage(
     Ok(Footage { content, start_ms })
 }
 
-async fn finish(app: &App, leased: &Leased, piece: Piece, findings: Findings) -> Result<(), WorkError> {
+async fn finish(app: &Ingest, leased: &Leased, piece: Piece, findings: Findings) -> Result<(), WorkError> {
     let job = &leased.job;
     // Read the record as late as possible: an edit in the meantime would conflict, and the piece would be read again.
     let video = app.store.video(job.video_id).await?.ok_or(WorkError::Gone)?;

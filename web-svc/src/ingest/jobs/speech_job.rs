@@ -29,7 +29,7 @@ use triton_records::{CaptionRecord, Event, JobKind, JobRecord, Piece, Transcript
 
 use super::{WorkError, lease::Leased};
 use crate::{
-    app::App,
+    ingest::Ingest,
     library::{
         playback::presentation,
         videos::{captions, lifecycle::Commit},
@@ -43,7 +43,7 @@ const ATTEMPT_PAUSE: Duration = Duration::from_millis(100);
 /// A leased job with its piece.
 #[derive(Clone, Copy)]
 struct SpeechJob<'a> {
-    app: &'a App,
+    app: &'a Ingest,
     leased: &'a Leased,
     piece: Piece,
 }
@@ -55,7 +55,7 @@ struct Open {
     duration_ms: u64,
 }
 
-pub(super) async fn run(app: &App, leased: &Leased, piece: Piece) -> Result<(), WorkError> {
+pub(super) async fn run(app: &Ingest, leased: &Leased, piece: Piece) -> Result<(), WorkError> {
     let job = SpeechJob { app, leased, piece };
     let Some(open) = job.open().await? else { return leased.delete(app, Change::new()).await };
     let recognizer = app.pipeline.recognizer(app.speech.engines().await?, &app.work_dir, &leased.cancel);
@@ -95,7 +95,7 @@ pub(super) async fn run(app: &App, leased: &Leased, piece: Piece) -> Result<(), 
 }
 
 /// Leaves out a piece that cannot be transcribed. The other pieces go on if they can, and the transcription fails at their end.
-pub(super) async fn give_up(app: &App, leased: &Leased, piece: Piece) -> Result<(), WorkError> {
+pub(super) async fn give_up(app: &Ingest, leased: &Leased, piece: Piece) -> Result<(), WorkError> {
     let job = SpeechJob { app, leased, piece };
     if let Some(end_ms) = piece.end_ms
         && job.repeat(|| job.add_words(piece.start_ms..end_ms, None)).await.is_ok()

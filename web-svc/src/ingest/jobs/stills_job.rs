@@ -8,7 +8,7 @@ use triton_ring::RingError;
 
 use super::{WorkError, embedded_captions, lease::Leased};
 use crate::{
-    app::App,
+    ingest::Ingest,
     library::playback::generation_output::{CUES, POSTER, SPRITE},
 };
 
@@ -18,7 +18,7 @@ const STORYBOARD_BYTES_MAX: u64 = 64 << 20;
 
 /// Makes the poster and extracts the captions.
 pub(super) async fn make(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     plan: &Plan,
     source: &Source,
@@ -32,7 +32,7 @@ pub(super) async fn make(
 }
 
 /// Returns false if the video has to go without a poster.
-async fn make_poster(app: &App, leased: &Leased, plan: &Plan, source: &Source) -> Result<bool, WorkError> {
+async fn make_poster(app: &Ingest, leased: &Leased, plan: &Plan, source: &Source) -> Result<bool, WorkError> {
     match app.pipeline.poster(&plan.info, source, &app.work_dir, &leased.cancel).await {
         Ok(picture) => {
             put(app, leased, POSTER, picture).await?;
@@ -63,7 +63,7 @@ pub fn should_skip(error: &PipelineError, source: &Source, failures: u32) -> boo
 /// Makes the storyboard from a stored rendition and returns true if it succeeded. It fails only if another attempt will
 /// follow or the work was cancelled, because the rest of the video is complete.
 pub(super) async fn make_storyboard_if_possible(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     rendition: Option<&VideoRendition>,
 ) -> Result<bool, WorkError> {
@@ -78,7 +78,7 @@ pub(super) async fn make_storyboard_if_possible(
     }
 }
 
-async fn make_storyboard(app: &App, leased: &Leased, rendition: &VideoRendition) -> Result<(), WorkError> {
+async fn make_storyboard(app: &Ingest, leased: &Leased, rendition: &VideoRendition) -> Result<(), WorkError> {
     let board = Storyboard::of(rendition);
     if !is_stored(app, leased, SPRITE).await? {
         let segments = read_segments(app, leased, rendition, &board).await?;
@@ -90,7 +90,7 @@ async fn make_storyboard(app: &App, leased: &Leased, rendition: &VideoRendition)
 
 /// Reads the segments that contain the storyboard's frames.
 async fn read_segments(
-    app: &App,
+    app: &Ingest,
     leased: &Leased,
     rendition: &VideoRendition,
     board: &Storyboard,
@@ -109,7 +109,7 @@ async fn read_segments(
 
 /// Returns true if an earlier attempt has stored this file. This attempt could make different bytes, for example with
 /// another version of ffmpeg, and the content of a key never changes.
-pub(super) async fn is_stored(app: &App, leased: &Leased, file: &'static str) -> Result<bool, WorkError> {
+pub(super) async fn is_stored(app: &Ingest, leased: &Leased, file: &'static str) -> Result<bool, WorkError> {
     if leased.job.leases <= 1 {
         return Ok(false);
     }
@@ -121,7 +121,7 @@ pub(super) async fn is_stored(app: &App, leased: &Leased, file: &'static str) ->
     }
 }
 
-pub(super) async fn put(app: &App, leased: &Leased, file: &'static str, content: Bytes) -> Result<(), WorkError> {
+pub(super) async fn put(app: &Ingest, leased: &Leased, file: &'static str, content: Bytes) -> Result<(), WorkError> {
     let key = VideoRecord::still_file(leased.job.video_id, leased.job.generation, file);
     app.ring.put(&key, content).await?;
     Ok(())

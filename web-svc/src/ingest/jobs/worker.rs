@@ -28,7 +28,7 @@ use super::{
     run_job::run,
     slots::{Running, Standing, all_slots},
 };
-use crate::app::App;
+use crate::ingest::Ingest;
 
 /// The longest time between two searches for work. Some jobs become due without a change that would wake the worker.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
@@ -40,13 +40,13 @@ const FAULT_PAUSE_ALONE: Duration = Duration::from_secs(20);
 
 /// Runs the transcode jobs of a process.
 pub struct Worker {
-    app: App,
+    app: Ingest,
     slots: usize,
 }
 
 impl Worker {
     /// Creates a worker with this number of slots.
-    pub fn new(app: App, slots: usize) -> Self {
+    pub fn new(app: Ingest, slots: usize) -> Self {
         Self { app, slots }
     }
 
@@ -133,7 +133,7 @@ impl Worker {
 }
 
 /// Occupies a slot after a fault, without delaying the jobs in other slots.
-async fn pause(app: App) -> bool {
+async fn pause(app: Ingest) -> bool {
     let pause = if app.membership.is_alone() { FAULT_PAUSE_ALONE } else { FAULT_PAUSE };
     app.shutdown.run_until_cancelled(sleep(pause)).await;
     false

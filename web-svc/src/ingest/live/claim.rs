@@ -14,8 +14,8 @@ use triton_records::{BroadcastEvent, BroadcastRecord, EndReason, Event, Mark, St
 
 use super::{Slot, commit, ending, report};
 use crate::{
-    app::App,
     base::events,
+    ingest::Ingest,
     library::{
         live::stored_segments::{count, count_segments},
         streams,
@@ -28,7 +28,11 @@ const SILENCE: Duration = Duration::from_secs(3);
 const LAST_WRITES: Duration = Duration::from_millis(1500);
 
 /// Returns true if the owner may upload a video with this home.
-pub(super) async fn may_send(app: &App, owner: Option<UserId>, home: Option<CollectionId>) -> Result<bool, StoreError> {
+pub(super) async fn may_send(
+    app: &Ingest,
+    owner: Option<UserId>,
+    home: Option<CollectionId>,
+) -> Result<bool, StoreError> {
     let Some(owner) = owner.filter(|owner| *owner != UserId::LOCAL) else { return Ok(true) };
     let Some(owner) = app.accounts.identity_of(owner).await? else { return Ok(false) };
     let home = if let Some(id) = home { app.store.collection(id).await? } else { None };
@@ -38,7 +42,7 @@ pub(super) async fn may_send(app: &App, owner: Option<UserId>, home: Option<Coll
 /// The bytes that a broadcast may have within the quota, if there is one. The owner's other broadcasts count, but unfinished
 /// uploads do not, because they can be repeated.
 pub(super) async fn space_left(
-    app: &App,
+    app: &Ingest,
     owner: Option<UserId>,
     own: Option<VideoId>,
 ) -> Result<Option<u64>, StoreError> {
@@ -49,7 +53,7 @@ pub(super) async fn space_left(
 
 /// Checks everything that a run needs, before its sender begins. `own` is the video that it continues.
 pub(super) async fn check(
-    app: &App,
+    app: &Ingest,
     (owner, home): (Option<UserId>, Option<CollectionId>),
     own: Option<VideoId>,
 ) -> Result<(), ApiError> {
@@ -66,14 +70,14 @@ pub(super) async fn check(
 }
 
 /// The broadcast of a stream that has not ended.
-pub(super) async fn open_broadcast(app: &App, stream: &StreamRecord) -> Result<Option<VideoRecord>, StoreError> {
+pub(super) async fn open_broadcast(app: &Ingest, stream: &StreamRecord) -> Result<Option<VideoRecord>, StoreError> {
     let Some(id) = stream.video else { return Ok(None) };
     let video = app.store.video(id).await?.map(|video| video.value);
     Ok(video.filter(|video| video.deleted_at.is_none() && video.arriving().is_some_and(|one| one.end.is_none())))
 }
 
 /// Waits until the sender of a broadcast has left or is silent. Refuses if it sends on.
-pub(super) async fn wait_for_turn(app: &App, id: VideoId) -> Result<(), ApiError> {
+pub(super) async fn wait_for_turn(app: &Ingest, id: VideoId) -> Result<(), ApiError> {
     let (started, mut last) = (Instant::now(), None::<(u32, Instant)>);
     loop {
         let video = app.store.video(id).await?.map(|video| video.value);
@@ -102,7 +106,7 @@ pub(super) async fn wait_for_turn(app: &App, id: VideoId) -> Result<(), ApiError
 
 /// Commits a new broadcast with its first run. With a stream, this ends its former broadcast.
 pub(super) async fn begin(
-    app: &App,
+    app: &Ingest,
     mut video: VideoRecord,
     stream: Option<&Stored<StreamRecord>>,
     is_over_http: bool,
@@ -134,7 +138,7 @@ pub(super) async fn begin(
 
 /// Commits the next run of a broadcast. It begins after everything that the former one has stored.
 pub(super) async fn take_over(
-    app: &App,
+    app: &Ingest,
     id: VideoId,
     former: &BroadcastRecord,
 ) -> Result<(VideoRecord, Slot), ApiError> {
@@ -144,7 +148,7 @@ pub(super) async fn take_over(
 }
 
 /// Asks the storage how far the last run has come.
-pub(super) async fn measure(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<Mark, ApiError> {
+pub(super) async fn measure(app: &Ingest, id: VideoId, broadcast: &BroadcastRecord) -> Result<Mark, ApiError> {
     let mut mark = Mark { bytes: report::received_bytes(app, id, broadcast).await?, ..broadcast.reached() };
     if broadcast.stop.is_none() {
         count_segments(&app.ring, id, broadcast, &mut mark.segments).await?;

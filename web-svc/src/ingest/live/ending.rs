@@ -15,7 +15,7 @@ use triton_records::{BroadcastEvent, BroadcastRecord, EndReason, RecordKey, Stre
 
 use super::{claim, commit, refusal::Refused, report};
 use crate::{
-    app::App,
+    ingest::Ingest,
     library::{live::stored_segments, streams, videos::find},
 };
 
@@ -27,7 +27,7 @@ const CLOSE_WAIT: Duration = Duration::from_secs(8);
 const ATTEMPT_INTERVAL: SignedDuration = SignedDuration::from_secs(2);
 
 /// Ends a broadcast, and waits a moment until its run has stored the rest.
-pub(crate) async fn end_and_wait(app: &App, id: VideoId) -> Result<VideoRecord, ApiError> {
+pub(crate) async fn end_and_wait(app: &Ingest, id: VideoId) -> Result<VideoRecord, ApiError> {
     let (mut changes, key) = (app.store.subscribe(), RecordKey::from(RecordKey::video(id)));
     let video = end(app, id, EndReason::Ended).await?;
     if let Some(broadcast) = video.arriving().filter(|one| !app.membership.is_live(&one.process)) {
@@ -43,7 +43,7 @@ pub(crate) async fn end_and_wait(app: &App, id: VideoId) -> Result<VideoRecord, 
 }
 
 /// Commits the end of a broadcast. Its run then stops by itself. The first reason counts.
-pub(super) async fn end(app: &App, id: VideoId, reason: EndReason) -> Result<VideoRecord, ApiError> {
+pub(super) async fn end(app: &Ingest, id: VideoId, reason: EndReason) -> Result<VideoRecord, ApiError> {
     let video = find(app, id).await?.value;
     // The stream comes first, so that the sender cannot slip in between.
     let would_return =
@@ -60,7 +60,7 @@ pub(super) async fn end(app: &App, id: VideoId, reason: EndReason) -> Result<Vid
 }
 
 /// Refuses the automatic reconnects of a sender that was stopped.
-pub(super) async fn check_not_closed(app: &App, stream: &Stored<StreamRecord>) -> Result<(), Refused> {
+pub(super) async fn check_not_closed(app: &Ingest, stream: &Stored<StreamRecord>) -> Result<(), Refused> {
     let Some(last_attempt) = stream.value.sender_stopped_at else { return Ok(()) };
     let video = if let Some(id) = stream.value.video { app.store.video(id).await? } else { None };
     let video = video.as_ref().map(|video| &video.value);
@@ -88,7 +88,7 @@ pub(super) async fn check_not_closed(app: &App, stream: &Stored<StreamRecord>) -
 }
 
 /// Commits what a dead run has stored.
-async fn close_run(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<(), ApiError> {
+async fn close_run(app: &Ingest, id: VideoId, broadcast: &BroadcastRecord) -> Result<(), ApiError> {
     if broadcast.stop.is_none() {
         let (run, stop) = (broadcast.run(), claim::measure(app, id, broadcast).await?);
         match commit(app, id, BroadcastEvent::Stopped { run, stop, has_left: false }).await {
@@ -101,7 +101,7 @@ async fn close_run(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Resul
 
 /// Ends the broadcasts that get no slices. Only the leader runs this, and a new leader waits anew.
 pub(crate) struct Silences {
-    app: App,
+    app: Ingest,
     last: HashMap<VideoId, Progress>,
 }
 
@@ -113,7 +113,7 @@ struct Progress {
 }
 
 impl Silences {
-    pub(crate) fn new(app: App) -> Self {
+    pub(crate) fn new(app: Ingest) -> Self {
         Self { app, last: HashMap::new() }
     }
 

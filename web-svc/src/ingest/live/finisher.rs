@@ -22,7 +22,7 @@ use triton_records::{BroadcastEvent, BroadcastRecord, Event, PART_BYTES, VideoRe
 
 use super::{commit, read_slice};
 use crate::{
-    app::App,
+    ingest::Ingest,
     library::{
         access::Permit,
         live::stored_segments::read_place,
@@ -43,13 +43,13 @@ const READS_IN_FLIGHT: usize = 8;
 
 /// Only the leader runs this. Joining gives the same parts each time, so a new leader simply repeats it.
 pub(crate) struct Finisher {
-    app: App,
+    app: Ingest,
     changes: broadcast::Receiver<Changed>,
     expiry_due: Timestamp,
 }
 
 impl Finisher {
-    pub(crate) fn new(app: App) -> Self {
+    pub(crate) fn new(app: Ingest) -> Self {
         Self { changes: app.store.subscribe(), expiry_due: app.now() + EXPIRY_INTERVAL / 60, app }
     }
 
@@ -93,7 +93,7 @@ impl BackgroundWork for Finisher {
     }
 }
 
-async fn finish(app: &App, video: &VideoRecord, broadcast: &BroadcastRecord) -> Result<(), ApiError> {
+async fn finish(app: &Ingest, video: &VideoRecord, broadcast: &BroadcastRecord) -> Result<(), ApiError> {
     if broadcast.reached().slices == 0 {
         if let Some(stream) = broadcast.stream {
             streams::undo_false_start(app, stream, video.id).await?;
@@ -122,7 +122,7 @@ async fn finish(app: &App, video: &VideoRecord, broadcast: &BroadcastRecord) -> 
 }
 
 /// The times of the fillers. Each segment counts those before it, so a bisection needs only a few reads for each gap.
-async fn find_gaps(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<Vec<TimeRange>, ApiError> {
+async fn find_gaps(app: &Ingest, id: VideoId, broadcast: &BroadcastRecord) -> Result<Vec<TimeRange>, ApiError> {
     let Some(format) = &broadcast.format else { return Ok(Vec::new()) };
     let mut gaps = Vec::<TimeRange>::new();
     let mut spans = vec![(Place::default(), read_place(app, id, broadcast, broadcast.reached().segments).await?)];
@@ -147,7 +147,7 @@ async fn find_gaps(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Resul
 }
 
 /// Returns the length of the original, and its extension. The first part comes last, because its index is known only then.
-async fn join(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<(u64, &'static str), ApiError> {
+async fn join(app: &Ingest, id: VideoId, broadcast: &BroadcastRecord) -> Result<(u64, &'static str), ApiError> {
     let part_bytes = usize::try_from(PART_BYTES).map_err(ApiError::internal)?;
     let mut joiner =
         if broadcast.is_over_http { None } else { Some(Joiner::new(first_picture(app, id, broadcast).await?)) };
@@ -184,7 +184,7 @@ async fn join(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<(u6
     Ok((len_bytes, extension))
 }
 
-async fn first_picture(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<Option<Picture>, ApiError> {
+async fn first_picture(app: &Ingest, id: VideoId, broadcast: &BroadcastRecord) -> Result<Option<Picture>, ApiError> {
     for number in 0..broadcast.reached().slices {
         if let Some(picture) = Picture::in_slice(&read_slice(app, &broadcast.slice(id, number)).await?) {
             return Ok(Some(picture));

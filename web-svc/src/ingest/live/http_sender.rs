@@ -22,8 +22,8 @@ use super::{
     run::{Run, SLICES_MAX, Stop},
 };
 use crate::{
-    app::App,
     base::lock,
+    ingest::Ingest,
     library::{
         access::{Manage, Permit},
         collections::entries,
@@ -41,7 +41,7 @@ const SLICES_PER_SECOND: u64 = 3;
 const SLICES_AT_ONCE: u64 = 30;
 
 /// Begins a broadcast of a caller who may upload.
-pub(crate) async fn begin(app: &App, caller: &Identity, new: NewBroadcast) -> Result<VideoRecord, ApiError> {
+pub(crate) async fn begin(app: &Ingest, caller: &Identity, new: NewBroadcast) -> Result<VideoRecord, ApiError> {
     if let Identity::Person(person) = caller
         && let Some(course) = person.learning.only
         && (new.stream.is_some() || new.collection != Some(course))
@@ -76,7 +76,12 @@ pub(crate) async fn begin(app: &App, caller: &Identity, new: NewBroadcast) -> Re
 }
 
 /// Stores the next slice, or one that is already there.
-pub(crate) async fn put_slice(app: &App, permit: &Permit<Manage>, number: u32, slice: Bytes) -> Result<(), ApiError> {
+pub(crate) async fn put_slice(
+    app: &Ingest,
+    permit: &Permit<Manage>,
+    number: u32,
+    slice: Bytes,
+) -> Result<(), ApiError> {
     let (id, conflict) = (permit.id(), |detail: &str| ApiError::new(ProblemType::Conflict, detail));
     let video = find(app, id).await?.value;
     let broadcast = video.broadcast.as_ref().filter(|broadcast| broadcast.is_over_http);
@@ -117,7 +122,7 @@ pub(crate) async fn put_slice(app: &App, permit: &Permit<Manage>, number: u32, s
 }
 
 /// Takes over a broadcast whose run is dead, or makes no progress although slices arrive.
-async fn adopt(app: App, id: VideoId, former: BroadcastRecord) {
+async fn adopt(app: Ingest, id: VideoId, former: BroadcastRecord) {
     let claimed = async {
         if app.membership.is_live(&former.process) {
             let before = claim::measure(&app, id, &former).await?;
@@ -138,7 +143,7 @@ async fn adopt(app: App, id: VideoId, former: BroadcastRecord) {
     }
 }
 
-async fn follow(app: App, video: VideoRecord, slot: Slot) {
+async fn follow(app: Ingest, video: VideoRecord, slot: Slot) {
     let Some(run) = Run::new(&app, &video, None, slot) else { return };
     let follow = async {
         let mut last = Instant::now();

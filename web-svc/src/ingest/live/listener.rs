@@ -15,7 +15,7 @@ use triton_http::{
 };
 use triton_rtmp::{Publisher, RtmpError, Socket};
 
-use crate::app::App;
+use crate::ingest::Ingest;
 
 /// The time for the handshakes and for naming a key. A connection counts as *new* for this long.
 const NEW_FOR: Duration = Duration::from_secs(10);
@@ -26,7 +26,7 @@ const NEW_CONNECTIONS_PER_CLIENT_MAX: usize = 32;
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
 /// Serves a port until `app.shutdown`. The connections belong to `app.tasks`.
-pub(crate) async fn serve(app: App, listener: TcpListener, tls: Option<Tls>, proxies: TrustedProxies) {
+pub(crate) async fn serve(app: Ingest, listener: TcpListener, tls: Option<Tls>, proxies: TrustedProxies) {
     let all = Arc::new(Semaphore::new(NEW_CONNECTIONS_MAX));
     let clients = ClientConnections::new(NEW_CONNECTIONS_PER_CLIENT_MAX);
     let accepting = async {
@@ -50,7 +50,7 @@ pub(crate) async fn serve(app: App, listener: TcpListener, tls: Option<Tls>, pro
     app.shutdown.run_until_cancelled(accepting).await;
 }
 
-async fn connection(app: App, stream: TcpStream, peer: SocketAddr, tls: Option<Tls>, permits: impl Send) {
+async fn connection(app: Ingest, stream: TcpStream, peer: SocketAddr, tls: Option<Tls>, permits: impl Send) {
     let deadline = Instant::now() + NEW_FOR;
     let publisher = match app.shutdown.run_until_cancelled(time::timeout_at(deadline, open(stream, tls))).await {
         Some(Ok(Ok(publisher))) => publisher,

@@ -42,8 +42,8 @@ pub(crate) use self::{
 };
 use self::{report::RunReport, run::Figures};
 use crate::{
-    app::App,
     base::lock,
+    ingest::Ingest,
     library::{
         access::{Manage, Permit},
         live::stored_segments::SLICE_BYTES_MAX,
@@ -134,12 +134,12 @@ impl Drop for Slot {
     }
 }
 
-async fn commit(app: &App, id: VideoId, event: BroadcastEvent) -> Result<VideoRecord, ApiError> {
+async fn commit(app: &Ingest, id: VideoId, event: BroadcastEvent) -> Result<VideoRecord, ApiError> {
     apply_to(app, id, Event::Broadcast(event)).await
 }
 
 /// Turns the live captions of a broadcast on or off. Its run follows the record.
-pub(crate) async fn set_captions(app: &App, permit: &Permit<Manage>, is_on: bool) -> Result<VideoRecord, ApiError> {
+pub(crate) async fn set_captions(app: &Ingest, permit: &Permit<Manage>, is_on: bool) -> Result<VideoRecord, ApiError> {
     if is_on {
         app.membership.require(Feature::LiveCaptions)?;
     }
@@ -147,7 +147,7 @@ pub(crate) async fn set_captions(app: &App, permit: &Permit<Manage>, is_on: bool
 }
 
 /// A lost slice is empty, so that the rest of the broadcast survives it.
-async fn read_slice(app: &App, key: &BlobKey) -> Result<Bytes, RingError> {
+async fn read_slice(app: &Ingest, key: &BlobKey) -> Result<Bytes, RingError> {
     app.ring.read_all(key, SLICE_BYTES_MAX).await.or_else(|error| match error {
         RingError::NotFound { .. } => {
             tracing::error!(%key, "a slice of a broadcast is lost");

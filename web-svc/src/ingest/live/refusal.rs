@@ -9,7 +9,7 @@ use triton_http::ApiError;
 use triton_media::live::UnsupportedCodec;
 use triton_rtmp::Publisher;
 
-use crate::{app::App, library::streams};
+use crate::{ingest::Ingest, library::streams};
 
 /// The same reason is committed at most this often.
 const REPEAT_INTERVAL: SignedDuration = SignedDuration::from_secs(10);
@@ -54,7 +54,7 @@ impl Refused {
         if error.kind() == ProblemType::Conflict { Self::new("busy", error) } else { error.into() }
     }
 
-    pub(super) async fn tell(self, app: &App, publisher: Publisher) {
+    pub(super) async fn tell(self, app: &Ingest, publisher: Publisher) {
         tracing::info!(error = ?self.error, "refused the sender of a broadcast");
         let is_explained = self.error.kind() != ProblemType::Internal;
         let message = if is_explained { self.error.detail() } else { "The server has failed. Try again." };
@@ -67,7 +67,7 @@ impl Refused {
 }
 
 /// Clears the last refusal, because an encoder has got in.
-pub(super) async fn forget(app: &App, stream: StreamId) {
+pub(super) async fn forget(app: &Ingest, stream: StreamId) {
     let clear = streams::rewrite(app, stream, |stream| stream.last_refusal = None);
     if let Ok(Err(error)) = timeout(COMMIT_WAIT_MAX, clear).await {
         tracing::warn!(?error, "cannot clear the last refusal of a stream");
@@ -75,7 +75,7 @@ pub(super) async fn forget(app: &App, stream: StreamId) {
 }
 
 /// A wrong key leaves no trace, because anybody who knows the address of a stream could send one.
-async fn keep(app: &App, key: &str, refusal: &SenderRefusal) -> Result<(), ApiError> {
+async fn keep(app: &Ingest, key: &str, refusal: &SenderRefusal) -> Result<(), ApiError> {
     let Some(stream) = streams::of_key(app, key).await? else { return Ok(()) };
     let is_repeated =
         |last: &SenderRefusal| last.kind == refusal.kind && refusal.at.duration_since(last.at).abs() < REPEAT_INTERVAL;

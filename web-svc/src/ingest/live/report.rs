@@ -18,7 +18,7 @@ use triton_metadata::{
 };
 use triton_records::{BroadcastRecord, RecordKey};
 
-use crate::app::App;
+use crate::ingest::Ingest;
 
 const INTERVAL: Duration = Duration::from_secs(5);
 /// An older report comes from a dead process. Only its bytes still count.
@@ -99,7 +99,7 @@ fn reason(kind: impl Serialize, message: &str) -> LiveReason {
 }
 
 /// Commits the reports of this process until it stops.
-pub(crate) async fn report(app: App) {
+pub(crate) async fn report(app: Ingest) {
     while app.shutdown.run_until_cancelled(sleep(INTERVAL)).await.is_some() {
         if let Err(error) = commit(&app).await {
             tracing::debug!(?error, "cannot report on broadcasts");
@@ -107,7 +107,7 @@ pub(crate) async fn report(app: App) {
     }
 }
 
-async fn commit(app: &App) -> Result<(), ApiError> {
+async fn commit(app: &Ingest) -> Result<(), ApiError> {
     let mut videos = BTreeMap::new();
     for video in app.store.arriving_broadcasts().await?.into_iter().filter(|video| video.is_on_air()) {
         videos.insert(video.id, own_report(app, video.id).await);
@@ -123,13 +123,13 @@ async fn commit(app: &App) -> Result<(), ApiError> {
     Ok(())
 }
 
-async fn own_report(app: &App, id: VideoId) -> Report {
+async fn own_report(app: &Ingest, id: VideoId) -> Report {
     let viewers = app.audiences.viewer_count(id).await;
     Report { viewers, run: app.live.run_report(id) }
 }
 
 /// The reports of all processes, each with true if it is recent.
-async fn reports(app: &App, id: VideoId) -> Result<Vec<(Report, bool)>, StoreError> {
+async fn reports(app: &Ingest, id: VideoId) -> Result<Vec<(Report, bool)>, StoreError> {
     let (mut all, own) = (vec![(own_report(app, id).await, true)], RecordKey::live_report(&app.process_id));
     for (key, mut record) in app.store.list::<ReportRecord>(RecordKey::LIVE_REPORTS_PREFIX, 1000).await? {
         let is_recent = key != own && record.value.expires_at - KEPT_FOR + AGE_MAX > app.now();
@@ -139,13 +139,13 @@ async fn reports(app: &App, id: VideoId) -> Result<Vec<(Report, bool)>, StoreErr
 }
 
 /// The size of a broadcast, as far as it is known.
-pub(super) async fn received_bytes(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<u64, StoreError> {
+pub(super) async fn received_bytes(app: &Ingest, id: VideoId, broadcast: &BroadcastRecord) -> Result<u64, StoreError> {
     let runs = reports(app, id).await?.into_iter().filter_map(|(report, _)| report.run);
     Ok(runs.map(|run| run.bytes).fold(broadcast.reached().bytes, u64::max))
 }
 
 /// Returns true if the last run has slices that the storage has not taken yet. Its silence then says nothing about its sender.
-pub(super) async fn is_storing(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<bool, StoreError> {
+pub(super) async fn is_storing(app: &Ingest, id: VideoId, broadcast: &BroadcastRecord) -> Result<bool, StoreError> {
     let mut runs =
         reports(app, id).await?.into_iter().filter(|(_, is_recent)| *is_recent).filter_map(|(one, _)| one.run);
     let is_waiting = |run: RunReport| run.run == broadcast.run() && run.problems.contains(&Problem::SlowStorage);
@@ -153,7 +153,7 @@ pub(super) async fn is_storing(app: &App, id: VideoId, broadcast: &BroadcastReco
 }
 
 /// The size of a person's broadcasts, which the quota does not know yet. `own` does not count.
-pub(crate) async fn arriving_bytes_of(app: &App, person: UserId, own: Option<VideoId>) -> Result<u64, StoreError> {
+pub(crate) async fn arriving_bytes_of(app: &Ingest, person: UserId, own: Option<VideoId>) -> Result<u64, StoreError> {
     let mut bytes = 0_u64;
     for video in app.store.arriving_broadcasts().await? {
         if let Some(broadcast) =
@@ -165,7 +165,7 @@ pub(crate) async fn arriving_bytes_of(app: &App, person: UserId, own: Option<Vid
     Ok(bytes)
 }
 
-pub(crate) async fn status(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Result<LiveStatus, StoreError> {
+pub(crate) async fn status(app: &Ingest, id: VideoId, broadcast: &BroadcastRecord) -> Result<LiveStatus, StoreError> {
     let is_on_air = broadcast.end.is_none();
     let recent: Vec<_> = reports(app, id).await?.into_iter().filter(|(_, is_recent)| *is_recent && is_on_air).collect();
     let mut runs = recent.iter().filter_map(|(report, _)| report.run.as_ref());

@@ -16,7 +16,7 @@ use super::{
     refusal::{self, Refused},
     run::{Run, Stop},
 };
-use crate::{app::App, library::streams};
+use crate::{ingest::Ingest, library::streams};
 
 /// A slice ends after this time, of the media or of the clock, or at this size.
 const SLICE_TIME: Duration = Duration::from_secs(1);
@@ -25,7 +25,7 @@ const SLICE_BYTES: usize = 2 << 20;
 const FIRST_MEDIA_WAIT: Duration = Duration::from_secs(20);
 
 /// Serves a sender that has named its key.
-pub(crate) async fn receive(app: &App, mut publisher: Publisher) {
+pub(crate) async fn receive(app: &Ingest, mut publisher: Publisher) {
     let mut writer = FlvWriter::default();
     let begun = app.shutdown.run_until_cancelled(Box::pin(begin(app, &mut publisher, &mut writer))).await;
     match begun {
@@ -40,7 +40,7 @@ pub(crate) async fn receive(app: &App, mut publisher: Publisher) {
 
 /// The video begins only with a usable picture or sound. `None` if the sender has left before it.
 async fn begin(
-    app: &App,
+    app: &Ingest,
     publisher: &mut Publisher,
     writer: &mut FlvWriter,
 ) -> Result<Option<(Run, Vec<Tag>)>, Refused> {
@@ -75,7 +75,7 @@ async fn begin(
 
 /// Continues the open broadcast of a key's stream if it can, or else begins one. The sender of `silent` is known to have left.
 async fn claim_run(
-    app: &App,
+    app: &Ingest,
     key: &str,
     sound: Option<&Tag>,
     silent: Option<&VideoRecord>,
@@ -109,7 +109,7 @@ async fn claim_run(
 
 /// ffmpeg reads only one audio codec from a file.
 async fn has_same_codec(
-    app: &App,
+    app: &Ingest,
     id: VideoId,
     former: &BroadcastRecord,
     sound: Option<&Tag>,
@@ -120,7 +120,7 @@ async fn has_same_codec(
 }
 
 /// The stream of a key that may send now, and its open broadcast.
-async fn admit(app: &App, key: &str) -> Result<(Stored<StreamRecord>, Option<VideoRecord>), Refused> {
+async fn admit(app: &Ingest, key: &str) -> Result<(Stored<StreamRecord>, Option<VideoRecord>), Refused> {
     let wrong =
         || ApiError::new(ProblemType::Unauthorized, "The stream key is wrong. Copy it again, or make a new one.");
     let stream = streams::of_key(app, key).await?.ok_or_else(wrong)?;

@@ -21,7 +21,7 @@ use super::{
     report::{Problem, RunReport},
     tape::Tape,
 };
-use crate::{app::App, base::lock};
+use crate::{base::lock, ingest::Ingest};
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// The figures cover this many checks.
@@ -36,7 +36,7 @@ const SHUTDOWN_GRACE: Duration = Duration::from_secs(6);
 pub(super) const SLICES_MAX: u32 = 200_000;
 
 pub(super) struct Run {
-    pub(super) app: App,
+    pub(super) app: Ingest,
     pub(super) id: VideoId,
     /// The record at the start of the run. It knows the keys of all slices and segments up to the end of the run.
     pub(super) broadcast: BroadcastRecord,
@@ -76,7 +76,7 @@ pub(super) struct Figures {
 
 impl Run {
     /// `video` is the record with which the run was committed.
-    pub(super) fn new(app: &App, video: &VideoRecord, key_hash: Option<String>, slot: Slot) -> Option<Self> {
+    pub(super) fn new(app: &Ingest, video: &VideoRecord, key_hash: Option<String>, slot: Slot) -> Option<Self> {
         let broadcast = video.broadcast.clone()?;
         let (start, stopped, abandoned) = (broadcast.reached(), CancellationToken::new(), CancellationToken::new());
         let (tape, stop) = (Tape::new(start.slices), OnceLock::new());

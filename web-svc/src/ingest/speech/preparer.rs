@@ -24,7 +24,7 @@ use super::{
     program::Program,
     published::Published,
 };
-use crate::app::App;
+use crate::ingest::Ingest;
 
 /// The time between two searches for the program, or for a job that needs the model.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -65,7 +65,7 @@ impl ModelChoice {
 impl Preparer {
     /// The work for `app.speech`, or `None` if speech recognition is off. A model for jobs serves broadcasts, too.
     pub fn new(
-        app: &App,
+        app: &Ingest,
         for_jobs: Option<&ModelChoice>,
         for_broadcasts: &ModelChoice,
         data_dir: &Path,

@@ -5,14 +5,14 @@ use triton_metadata::journal::Change;
 use triton_records::VideoRecord;
 
 use super::{UploadError, expected_files::commit_upload};
-use crate::{app::App, library::site};
+use crate::{ingest::Ingest, library::site};
 
 /// Creates the record of a video that this process is receiving.
 ///
 /// The video is private until the form is complete, because a later field may say so. Without accounts it has the
 /// audience of new uploads, because the page lists only public videos.
 pub(super) async fn begin(
-    app: &App,
+    app: &Ingest,
     id: VideoId,
     owner: Option<UserId>,
     replaces: Option<VideoId>,

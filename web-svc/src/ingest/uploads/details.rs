@@ -13,7 +13,7 @@ use triton_records::{Event, Title, TitleError, VideoRecord, checked_tags};
 
 use super::{UploadError, replacement};
 use crate::{
-    app::App,
+    ingest::Ingest,
     library::{access::find_collection, collections::entries, site, videos::details::checked_time},
 };
 
@@ -104,7 +104,7 @@ impl Details {
     }
 
     /// Checks that the caller may upload into the collection, and that no older service would ignore a restriction.
-    pub(super) async fn check(&self, app: &App, caller: &Identity) -> Result<(), UploadError> {
+    pub(super) async fn check(&self, app: &Ingest, caller: &Identity) -> Result<(), UploadError> {
         if let Some(id) = self.replaces {
             if self.watch_again {
                 app.membership.require(Feature::WatchAgain)?;
@@ -136,7 +136,7 @@ impl Details {
 
     /// Chooses the audience if the sender named none, and checks the details. In a collection, the video is private, so
     /// that the collection decides. Elsewhere, the settings of the site do.
-    pub(super) async fn complete(&mut self, app: &App, caller: &Identity) -> Result<(), UploadError> {
+    pub(super) async fn complete(&mut self, app: &Ingest, caller: &Identity) -> Result<(), UploadError> {
         if self.replaces.is_some() {
             let Self { replaces, watch_again, .. } = *self;
             *self = Self { replaces, watch_again, visibility: Some(Visibility::Private), ..Self::default() };

@@ -12,11 +12,11 @@ use triton_metadata::{
 use triton_records::VideoRecord;
 
 use super::UploadError;
-use crate::{app::App, library::videos::lifecycle};
+use crate::{ingest::Ingest, library::videos::lifecycle};
 
 /// Commits the change that creates an upload, which may replace the file of a video.
 pub(super) async fn commit_upload(
-    app: &App,
+    app: &Ingest,
     change: Change,
     upload: VideoId,
     replaces: Option<VideoId>,
@@ -33,14 +33,14 @@ pub(super) async fn commit_upload(
 }
 
 /// Tells the videos about their uploads that have ended.
-pub(crate) async fn forget_ended(app: &App) {
+pub(crate) async fn forget_ended(app: &Ingest) {
     if let Err(error) = Box::pin(try_forget_ended(app)).await {
         tracing::warn!(?error, "a video still expects an upload that has ended; the janitor tries again");
     }
 }
 
 /// Ends the wait for a file whose sender has cancelled it on purpose.
-pub(crate) async fn give_up(app: &App, id: VideoId) -> Result<(), ApiError> {
+pub(crate) async fn give_up(app: &Ingest, id: VideoId) -> Result<(), ApiError> {
     Box::pin(try_forget_ended(app)).await?;
     if app.store.video(id).await?.is_none() {
         return Ok(());
@@ -52,7 +52,7 @@ pub(crate) async fn give_up(app: &App, id: VideoId) -> Result<(), ApiError> {
     lifecycle::edit(app, id, forget).await.map(drop)
 }
 
-async fn try_forget_ended(app: &App) -> Result<(), ApiError> {
+async fn try_forget_ended(app: &Ingest) -> Result<(), ApiError> {
     let videos = app.store.videos_expecting_file().await?;
     if videos.is_empty() || app.store.is_receiving_records().await? {
         return Ok(());
@@ -63,7 +63,7 @@ async fn try_forget_ended(app: &App) -> Result<(), ApiError> {
     Ok(())
 }
 
-async fn without_ended(app: &App, mut video: VideoRecord) -> Result<VideoRecord, ApiError> {
+async fn without_ended(app: &Ingest, mut video: VideoRecord) -> Result<VideoRecord, ApiError> {
     for upload in video.expected_files.clone().unwrap_or_default() {
         // A recovery turns an unfinished upload into a video of its own.
         if app.store.video(upload).await?.is_none_or(|placeholder| placeholder.value.replaces.is_none()) {

@@ -8,7 +8,7 @@ use triton_records::{Event, RecordKey, TrashRecord, VideoRecord};
 
 use super::{UploadError, details::Details, expected_files, replacement};
 use crate::{
-    app::App,
+    ingest::Ingest,
     library::videos::lifecycle::generation::{self, delete_jobs},
 };
 
@@ -18,7 +18,7 @@ const DISCARD_TRIES: u32 = 3;
 /// Probes a received original and queues its transcode. A form applies its details only now, because they may follow
 /// the file. For a replacement, the result is the video that gets the file.
 pub(super) async fn queue(
-    app: &App,
+    app: &Ingest,
     video: &VideoRecord,
     len_bytes: u64,
     details: Option<&Details>,
@@ -52,7 +52,7 @@ pub(super) async fn queue(
 
 /// Removes a video whose upload failed or was cancelled, and everything it left behind. If this fails, `UploadCleaner`
 /// tries again.
-pub(super) async fn discard(app: &App, id: VideoId, parts: u64) {
+pub(super) async fn discard(app: &Ingest, id: VideoId, parts: u64) {
     for _ in 0..DISCARD_TRIES {
         match try_discard(app, id, parts).await {
             Ok(()) => return,
@@ -61,7 +61,7 @@ pub(super) async fn discard(app: &App, id: VideoId, parts: u64) {
     }
 }
 
-pub(super) async fn try_discard(app: &App, id: VideoId, mut parts: u64) -> Result<(), UploadError> {
+pub(super) async fn try_discard(app: &Ingest, id: VideoId, mut parts: u64) -> Result<(), UploadError> {
     let mut change = Change::new().delete(RecordKey::plan(id, Generation::new(1)), Expect::Anything);
     let mut expected_trash = Expect::Anything;
     match app.store.video(id).await? {

@@ -16,7 +16,7 @@ use triton_records::{RecordKey, VideoRecord};
 use triton_ring::RingError;
 
 use super::finish::discard;
-use crate::app::App;
+use crate::ingest::Ingest;
 
 /// The pause after which uploads that could not be deleted are tried again.
 const ROUND_INTERVAL: Duration = Duration::from_secs(5);
@@ -27,7 +27,7 @@ const UPLOADS_MAX: u32 = 10_000;
 const PROCESS_GONE_AFTER: Duration = Duration::from_secs(30);
 
 /// Deletes the interrupted uploads that this process received. Every process runs this.
-pub(crate) struct UploadCleaner(pub(crate) App);
+pub(crate) struct UploadCleaner(pub(crate) Ingest);
 
 impl BackgroundWork for UploadCleaner {
     const NAME: &'static str = "delete interrupted uploads";
@@ -47,7 +47,7 @@ impl BackgroundWork for UploadCleaner {
     }
 }
 
-async fn delete_own_interrupted_uploads(app: &App) -> Result<(), StoreError> {
+async fn delete_own_interrupted_uploads(app: &Ingest) -> Result<(), StoreError> {
     for video in app.store.videos_in_state(VideoState::Uploading, UPLOADS_MAX).await? {
         let is_own = video.value.receiving_process.as_deref() == Some(&*app.process_id);
         if is_own && !app.uploads.is_active(video.value.id) {
@@ -63,7 +63,7 @@ pub(crate) struct AbandonedUploads(HashMap<VideoId, Instant>);
 
 impl AbandonedUploads {
     /// Deletes the uploads whose process is gone, because the rest will never arrive. Only the leader calls this.
-    pub(crate) async fn delete(&mut self, app: &App) -> Result<(), StoreError> {
+    pub(crate) async fn delete(&mut self, app: &Ingest) -> Result<(), StoreError> {
         let now = app.clock().instant();
         let mut remaining = HashMap::new();
         for video in app.store.videos_in_state(VideoState::Uploading, UPLOADS_MAX).await? {
@@ -88,14 +88,14 @@ impl AbandonedUploads {
 
 /// Deletes the parts of a cancelled form upload in the background. The upload's own request does the same, unless the
 /// client disconnects or the process dies.
-pub(crate) fn delete_cancelled_form(app: &App, id: VideoId) {
+pub(crate) fn delete_cancelled_form(app: &Ingest, id: VideoId) {
     let worker = app.clone();
     app.tasks.spawn(async move { delete_interrupted_upload(&worker, id, 0).await }.boxed());
 }
 
 /// Deletes an upload that will not be completed. The number of its parts is not recorded, so this looks for them on the
 /// ring.
-async fn delete_interrupted_upload(app: &App, id: VideoId, parts_min: u64) {
+async fn delete_interrupted_upload(app: &Ingest, id: VideoId, parts_min: u64) {
     let mut parts = parts_min;
     // Two parts are written at a time and may arrive in either order. So a single gap is not the end.
     loop {
@@ -113,7 +113,7 @@ async fn delete_interrupted_upload(app: &App, id: VideoId, parts_min: u64) {
 
 /// Returns true if workers have processed the upload. The metadata then comes from a backup that was made while the
 /// upload was running.
-pub(super) async fn was_processed(app: &App, id: VideoId) -> Option<bool> {
+pub(super) async fn was_processed(app: &Ingest, id: VideoId) -> Option<bool> {
     match app.ring.head(&VideoRecord::still_file(id, Generation::new(1), "poster.jpg")).await {
         // The poster is deleted if a second generation has replaced the first.
         Ok(_) | Err(RingError::Deleted { .. }) => Some(true),
@@ -122,7 +122,7 @@ pub(super) async fn was_processed(app: &App, id: VideoId) -> Option<bool> {
 }
 
 /// Deletes the records of an upload, but not its parts. The search for orphans then reports a lost original.
-pub(super) async fn forget_upload(app: &App, id: VideoId) {
+pub(super) async fn forget_upload(app: &Ingest, id: VideoId) {
     let video = match app.store.video(id).await {
         Ok(Some(video)) => video,
         Ok(None) => return,
@@ -139,7 +139,7 @@ pub(super) async fn forget_upload(app: &App, id: VideoId) {
 }
 
 /// Returns true if the part exists; `None` if too few nodes answer.
-pub(super) async fn has_part(app: &App, id: VideoId, part: u64) -> Option<bool> {
+pub(super) async fn has_part(app: &Ingest, id: VideoId, part: u64) -> Option<bool> {
     match app.ring.head(&VideoRecord::original_part(id, part)).await {
         Ok(_) => Some(true),
         Err(error) if error.is_absent() => Some(false),

@@ -7,8 +7,10 @@ use triton_http::ApiError;
 use triton_metadata::store::StoreError;
 
 use crate::{
-    app::App,
-    ingest::uploads::tus::{self, TusError},
+    ingest::{
+        Ingest,
+        uploads::tus::{self, TusError},
+    },
     library::{
         access::{Own, Permit},
         links::hand_ins,
@@ -24,7 +26,7 @@ impl OwnUpload {
     /// upload. To everyone else, the upload does not exist, even if it has ended: the reason can contain the owner's
     /// quota.
     pub(crate) async fn check(
-        app: &App,
+        app: &Ingest,
         caller: &Identity,
         headers: &HeaderMap,
         id: VideoId,
@@ -42,7 +44,7 @@ impl OwnUpload {
     /// The permission to cancel the upload of a form, whose only record is the video; `None` for all other uploads, and
     /// if the caller may not manage the video.
     pub(crate) async fn permit_for_form(
-        app: &App,
+        app: &Ingest,
         caller: &Identity,
         id: VideoId,
     ) -> Result<Option<Permit<Own>>, StoreError> {

@@ -24,7 +24,7 @@ use super::{
     tus::{self, FINISHED_RECORD_TTL},
 };
 use crate::{
-    app::App,
+    ingest::Ingest,
     library::{
         access::{Manage, Permit},
         videos::{
@@ -35,7 +35,7 @@ use crate::{
 };
 
 /// Returns the record of the video if the caller may replace its file now.
-pub(crate) async fn check(app: &App, caller: &Identity, id: VideoId) -> Result<Stored<VideoRecord>, UploadError> {
+pub(crate) async fn check(app: &Ingest, caller: &Identity, id: VideoId) -> Result<Stored<VideoRecord>, UploadError> {
     app.membership.require(Feature::EditedVideos)?;
     let Some(video) = Permit::managed_video(app, caller, id).await? else {
         return Err(UploadError::Refused(
@@ -50,7 +50,7 @@ pub(crate) async fn check(app: &App, caller: &Identity, id: VideoId) -> Result<S
 /// Turns a complete upload into the replacement for the video `id`, and returns that video. The same commit ends the upload, so
 /// nothing takes its parts for those of an abandoned one.
 pub(crate) async fn take_upload(
-    app: &App,
+    app: &Ingest,
     upload: &VideoRecord,
     len_bytes: u64,
     id: VideoId,
@@ -82,7 +82,7 @@ pub(crate) async fn take_upload(
 
 /// Commits an event that drops the replacement. The uploads of new files end first, because each of them could become one.
 pub(crate) async fn cancel(
-    app: &App,
+    app: &Ingest,
     permit: &Permit<Manage>,
     event: Event<'_>,
 ) -> Result<Stored<VideoRecord>, ApiError> {
@@ -104,7 +104,7 @@ pub(crate) async fn cancel(
 }
 
 /// Only administrators upload without an account.
-async fn sender(app: &App, upload: &VideoRecord) -> Result<Identity, StoreError> {
+async fn sender(app: &Ingest, upload: &VideoRecord) -> Result<Identity, StoreError> {
     let Some(person) = upload.access.owner else { return Ok(Identity::Operator { is_signed: true }) };
     Ok(app.accounts.identity_of(person).await?.unwrap_or(Identity::ANYBODY))
 }

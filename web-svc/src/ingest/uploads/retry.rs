@@ -6,7 +6,7 @@ use triton_http::ApiError;
 use triton_records::{Event, VideoRecord};
 
 use crate::{
-    app::App,
+    ingest::Ingest,
     library::{
         access::{Manage, Permit},
         videos::{
@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// The work continues if the client disconnects, because the check of a long file can take minutes.
-pub(crate) async fn retry(app: &App, permit: &Permit<Manage>) -> Result<VideoRecord, ApiError> {
+pub(crate) async fn retry(app: &Ingest, permit: &Permit<Manage>) -> Result<VideoRecord, ApiError> {
     let lock = app.uploads.lock_check(permit.id()).await;
     let work = Box::pin(retry_now(app.clone(), permit.id()));
     let locked = async move {
@@ -27,7 +27,7 @@ pub(crate) async fn retry(app: &App, permit: &Permit<Manage>) -> Result<VideoRec
     app.tasks.spawn(locked.in_current_span()).await.map_err(ApiError::internal)?
 }
 
-async fn retry_now(app: App, id: VideoId) -> Result<VideoRecord, ApiError> {
+async fn retry_now(app: Ingest, id: VideoId) -> Result<VideoRecord, ApiError> {
     let record = find(&app, id).await?.value;
     if record.state != VideoState::Failed {
         let detail = "Only failed videos can be processed again, and this one has not failed.";

@@ -19,7 +19,7 @@ use super::{
     multipart::{Form, FormField},
     receive_body::Receiver,
 };
-use crate::app::App;
+use crate::ingest::Ingest;
 
 /// The maximum length of a text field, in bytes.
 const TEXT_BYTES_MAX: usize = 4 * DESCRIPTION_CHARS_MAX;
@@ -36,7 +36,7 @@ struct Received {
 /// Reads the whole form and queues its video. If anything fails, everything received so far is removed. The details in
 /// `query` apply unless the form names them. With `replaces`, that video gets the file.
 pub async fn upload_form(
-    app: &App,
+    app: &Ingest,
     caller: &Identity,
     uploader: &Uploader,
     query: &UploadQuery,
@@ -57,7 +57,7 @@ pub async fn upload_form(
 
 /// Queues the video of a completely received form. After an error, removes everything received so far.
 async fn finish_form(
-    app: App,
+    app: Ingest,
     active: ActiveUpload,
     received: Result<(Received, Details), UploadError>,
     parts: u64,
@@ -79,7 +79,7 @@ async fn finish_form(
 }
 
 async fn read_form(
-    app: &App,
+    app: &Ingest,
     caller: &Identity,
     active: &ActiveUpload,
     uploader: &Uploader,
@@ -118,7 +118,7 @@ async fn read_form(
 }
 
 async fn receive_file(
-    app: &App,
+    app: &Ingest,
     active: &ActiveUpload,
     uploader: &Uploader,
     replaces: Option<VideoId>,

@@ -9,8 +9,7 @@ use triton_records::PART_BYTES;
 
 use super::UploadError;
 use crate::{
-    app::App,
-    ingest::live,
+    ingest::{Ingest, live},
     library::{links::hand_ins::OpenLink, videos::lifecycle::queue_limit::check_queue},
 };
 
@@ -25,7 +24,7 @@ pub struct Uploader {
 
 impl Uploader {
     /// Checks that the caller may upload videos.
-    pub async fn of(app: &App, caller: &Identity, client: ClientAddress) -> Result<Self, ApiError> {
+    pub async fn of(app: &Ingest, caller: &Identity, client: ClientAddress) -> Result<Self, ApiError> {
         caller.require_upload()?;
         check_queue(app, caller).await?;
         Ok(Self { client, owner: caller.user_id() })
@@ -48,7 +47,7 @@ impl SizeLimit {
     /// The limit for an upload of this person: for `upload`, or for a new one. A replacement can use the space of the present file, and
     /// counts for the video's owner instead.
     pub(crate) async fn of(
-        app: &App,
+        app: &Ingest,
         sender: Option<UserId>,
         upload: Option<VideoId>,
         replaces: Option<VideoId>,
@@ -83,7 +82,7 @@ impl SizeLimit {
     /// refusal.
     pub(super) async fn check_received(
         &mut self,
-        app: &App,
+        app: &Ingest,
         owner: Option<UserId>,
         upload: VideoId,
         received_bytes: u64,
@@ -97,7 +96,7 @@ impl SizeLimit {
 }
 
 /// The size of the largest file that fits into the link's quota, and into that of the collection's owner.
-pub(crate) async fn bytes_left_for_hand_in(app: &App, open: &OpenLink) -> Result<u64, StoreError> {
+pub(crate) async fn bytes_left_for_hand_in(app: &Ingest, open: &OpenLink) -> Result<u64, StoreError> {
     let used_bytes = app.store.hand_in_totals_of(open.link.id).await?.used_bytes;
     let of_link = open.link.quota_bytes.unwrap_or_default().saturating_sub(used_bytes);
     let of_owner = match open.collection.access.owner {

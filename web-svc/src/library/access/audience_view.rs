@@ -8,13 +8,17 @@ use triton_api::rest::{
 use triton_metadata::store::StoreError;
 use triton_records::{Within, audience::Principal};
 
-use crate::app::App;
+use crate::library::Library;
 
 /// The maximum number of names in each list. Lists of videos look up every name for every video.
 const NAMES_MAX: usize = 4;
 
 /// The audience of something that the caller manages.
-pub(crate) async fn audience(app: &App, caller: &Identity, watchable: Watchable<'_>) -> Result<Audience, StoreError> {
+pub(crate) async fn audience(
+    app: &Library,
+    caller: &Identity,
+    watchable: Watchable<'_>,
+) -> Result<Audience, StoreError> {
     let Admitted { visibility, own, home, editors, lent, withheld, wider_than_home, sender } =
         who_can_watch(watchable, app.now());
     // The owner of a video does not learn the names in a home that others manage.
@@ -42,7 +46,7 @@ pub(crate) async fn audience(app: &App, caller: &Identity, watchable: Watchable<
 }
 
 /// The people whom the loans add, each once. The caller gets no names from collections that others manage.
-async fn through_loans(app: &App, caller: &Identity, loans: &[Lent<'_>]) -> Result<Vec<Viewers>, StoreError> {
+async fn through_loans(app: &Library, caller: &Identity, loans: &[Lent<'_>]) -> Result<Vec<Viewers>, StoreError> {
     let mut found: Vec<Viewers> = Vec::new();
     for Lent { borrower, audience, editors, .. } in loans {
         let mut room = NAMES_MAX.saturating_sub(found.iter().filter(|viewers| viewers.name.is_some()).count());
@@ -63,7 +67,7 @@ async fn through_loans(app: &App, caller: &Identity, loans: &[Lent<'_>]) -> Resu
 
 /// Leaves out the caller, removed people, and chosen people whose role does not count.
 async fn named(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     list: &[Principal<'_>],
     names_max: usize,

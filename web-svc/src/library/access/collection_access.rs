@@ -12,7 +12,7 @@ use triton_metadata::store::{StoreError, Stored};
 use triton_records::{CollectionRecord, RecordKey};
 
 use super::{Permission, path_id, wait_for_record};
-use crate::app::App;
+use crate::library::Library;
 
 /// A collection for which the caller has the permission. To everyone who may not watch it, it does not exist.
 pub(crate) struct AuthorizedCollection<P> {
@@ -22,7 +22,7 @@ pub(crate) struct AuthorizedCollection<P> {
 }
 
 impl<P: Permission> AuthorizedCollection<P> {
-    pub(crate) async fn of(app: &App, caller: Identity, id: CollectionId) -> Result<Self, ApiError> {
+    pub(crate) async fn of(app: &Library, caller: Identity, id: CollectionId) -> Result<Self, ApiError> {
         let collection = match caller.viewer_id().filter(|person| CollectionId::saved_by(*person) == id) {
             Some(person) if P::ACTION == Action::Watch => CollectionRecord::saved_by(person, app.now()),
             Some(_) => return Err(caller.refusal("Your saved videos are only for you. Create a collection instead.")),
@@ -33,10 +33,11 @@ impl<P: Permission> AuthorizedCollection<P> {
     }
 }
 
-impl<P: Permission> FromRequestParts<App> for AuthorizedCollection<P> {
+impl<P: Permission, S: AsRef<Library> + Sync> FromRequestParts<S> for AuthorizedCollection<P> {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let app = state.as_ref();
         let caller = Identity::from_request_parts(parts, app).await?;
         Self::of(app, caller, path_id(parts).await?).await
     }
@@ -65,7 +66,7 @@ pub(crate) fn require_on_collection(
 
 /// Finds a collection, also if another web service has just created it.
 pub(crate) async fn find_collection(
-    app: &App,
+    app: &Library,
     id: CollectionId,
 ) -> Result<Option<Stored<CollectionRecord>>, StoreError> {
     if id.is_new() && !app.membership.is_alone() {

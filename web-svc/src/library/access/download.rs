@@ -12,7 +12,7 @@ use triton_http::ApiError;
 use triton_records::{CollectionRecord, LinkRecord, VideoCollections, VideoRecord, api_view, audience, title_of_file};
 
 use super::{AuthorizedCollection, Watch, no_collection, path_id, playable::GrantInPath};
-use crate::{app::App, library::playback::download_file::DownloadFile};
+use crate::library::{Library, playback::download_file::DownloadFile};
 
 /// No video reaches this access epoch. A download through a loan uses it, because the end of a loan does not raise the epoch
 /// of the video. Its grant would otherwise keep playing the video.
@@ -20,7 +20,7 @@ const NO_PLAYBACK_EPOCH: u32 = u32::MAX;
 
 /// Returns true if the caller, or the grant in the path of the request, permits the download.
 pub(super) async fn is_permitted(
-    app: &App,
+    app: &Library,
     grant: Option<GrantInPath>,
     caller: &Identity,
     video: &VideoRecord,
@@ -45,7 +45,7 @@ pub(super) async fn is_permitted(
 
 /// The address at which the caller can download the original without a cookie or a token; `None` if they may not.
 pub(super) async fn address(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     video: &VideoRecord,
     collections: &VideoCollections,
@@ -72,7 +72,7 @@ pub(super) async fn address(
 
 /// The address of a collection's ZIP file. For guests, it contains a grant of their link.
 pub(crate) async fn collection_address(
-    app: &App,
+    app: &Library,
     id: CollectionId,
     link: Option<&LinkRecord>,
 ) -> Result<String, ApiError> {
@@ -109,7 +109,7 @@ impl Downloader {
 
     /// The video, if they may download it now. A download can take hours, so this also checks their session again. Only
     /// people who manage the video learn who has handed it in.
-    pub(crate) async fn permitted(&self, app: &App, id: VideoId) -> Result<Option<VideoRecord>, ApiError> {
+    pub(crate) async fn permitted(&self, app: &Library, id: VideoId) -> Result<Option<VideoRecord>, ApiError> {
         let caller = app.accounts.current(&self.caller).await?.unwrap_or(Identity::ANYBODY);
         let video = app.store.video(id).await?.map(|video| video.value);
         let Some(video) =
@@ -139,10 +139,11 @@ impl Downloader {
     }
 }
 
-impl FromRequestParts<App> for Downloader {
+impl<S: AsRef<Library> + Sync> FromRequestParts<S> for Downloader {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let app = state.as_ref();
         let Some(GrantInPath(grant)) = parts.extensions.get().cloned() else {
             let authorized = AuthorizedCollection::<Watch>::from_request_parts(parts, app).await?;
             return Ok(Self {

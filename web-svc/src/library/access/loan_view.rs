@@ -13,11 +13,11 @@ use triton_api::{
 use triton_metadata::store::StoreError;
 use triton_records::{CollectionRecord, VideoCollections, VideoRecord};
 
-use crate::{app::App, library::collections::people};
+use crate::library::{Library, collections::people};
 
 /// Fills in the loans and the attendance of a video whose home and rights are already set.
 pub(super) async fn complete(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     record: &VideoRecord,
     collections: &VideoCollections,
@@ -84,7 +84,7 @@ pub(crate) fn handle_of(collection: CollectionId) -> CollectionId {
 
 /// The loan of the video to this collection.
 pub(crate) async fn loan(
-    app: &App,
+    app: &Library,
     record: &VideoRecord,
     borrower: &CollectionRecord,
     knows_lender: bool,

@@ -32,7 +32,7 @@ pub(crate) use self::{
     video_view::{link_maker, media_prefix, tagged, view, view_through, view_with_link},
     watching::Watching,
 };
-use crate::{app::App, library::videos::not_found};
+use crate::library::{Library, videos::not_found};
 
 /// The longest wait for the record of a video that another web service has just created.
 const RECORD_WAIT_MAX: Duration = Duration::from_secs(1);
@@ -122,7 +122,7 @@ impl<P> Permit<P> {
 impl Permit<Manage> {
     /// The video, if it is not deleted and the caller may manage it.
     pub(crate) async fn managed_video(
-        app: &App,
+        app: &Library,
         caller: &Identity,
         id: VideoId,
     ) -> Result<Option<Stored<VideoRecord>>, StoreError> {
@@ -172,10 +172,11 @@ pub(crate) struct Authorized<P> {
     pub(crate) caller: Identity,
 }
 
-impl<P: Permission> FromRequestParts<App> for Authorized<P> {
+impl<P: Permission, S: AsRef<Library> + Sync> FromRequestParts<S> for Authorized<P> {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let app = state.as_ref();
         let caller = Identity::from_request_parts(parts, app).await?;
         let id = path_id(parts).await?;
         let grant = parts.extensions.get::<GrantInPath>().cloned();
@@ -185,12 +186,12 @@ impl<P: Permission> FromRequestParts<App> for Authorized<P> {
 
 impl<P: Permission> Authorized<P> {
     /// A video that a request names elsewhere than in its path.
-    pub(crate) async fn of(app: &App, caller: &Identity, id: VideoId) -> Result<Self, ApiError> {
+    pub(crate) async fn of(app: &Library, caller: &Identity, id: VideoId) -> Result<Self, ApiError> {
         Self::with_grant(app, caller.clone(), id, None).await
     }
 
     async fn with_grant(
-        app: &App,
+        app: &Library,
         caller: Identity,
         id: VideoId,
         grant: Option<GrantInPath>,
@@ -222,7 +223,7 @@ impl<P: Permission> Authorized<P> {
 
 /// The video, if it exists and the caller may watch it.
 pub(crate) async fn visible_video(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     id: VideoId,
 ) -> Result<Option<VideoRecord>, StoreError> {
@@ -234,11 +235,11 @@ pub(crate) async fn visible_video(
 /// An administrator. As an extractor, it refuses everybody else before the path and the body are parsed.
 pub(crate) struct Administrator(pub(crate) Identity);
 
-impl FromRequestParts<App> for Administrator {
+impl<S: Send + Sync> FromRequestParts<S> for Administrator {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
-        let caller = Identity::from_request_parts(parts, app).await?;
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let caller = Identity::from_request_parts(parts, state).await?;
         caller.require_admin().map(|()| Self(caller))
     }
 }
@@ -259,7 +260,7 @@ impl<S: Send + Sync> FromRequestParts<S> for Viewer {
 }
 
 /// Waits a moment for a record that another web service may have created.
-async fn wait_for_record(app: &App, key: RecordKey) -> Result<(), StoreError> {
+async fn wait_for_record(app: &Library, key: RecordKey) -> Result<(), StoreError> {
     let mut changes = app.store.subscribe();
     if app.store.get::<IgnoredAny>(&key).await?.is_none() {
         timeout(RECORD_WAIT_MAX, wait_for_change(&mut changes, |changed| *changed == key)).await.ok();

@@ -14,7 +14,7 @@ use triton_metadata::store::{MediaAudience, MediaState, Publication};
 use triton_records::{BlobSet, BroadcastRecord, RecordKey};
 
 use super::{path_id, wait_for_record};
-use crate::{app::App, library::videos::not_found};
+use crate::library::{Library, videos::not_found};
 
 /// The grant that the path of a request contained.
 #[derive(Debug, Clone)]
@@ -81,7 +81,7 @@ impl Playable {
     }
 
     /// Checks a request without waiting. `None` if the answer is not in memory, or is no.
-    pub(crate) fn from_memory(app: &App, id: VideoId, grant: Option<&str>) -> Option<Self> {
+    pub(crate) fn from_memory(app: &Library, id: VideoId, grant: Option<&str>) -> Option<Self> {
         let state = app.store.cached_media_state(id)?;
         let grant = grant.and_then(|grant| app.accounts.cached_grants()?.verify(grant, id, app.now()));
         let counts =
@@ -90,11 +90,11 @@ impl Playable {
     }
 
     /// Checks the request again. Call it after waiting for media, because the client may have lost access meanwhile.
-    pub(crate) async fn renewed(&self, app: &App) -> Result<Self, ApiError> {
+    pub(crate) async fn renewed(&self, app: &Library) -> Result<Self, ApiError> {
         Box::pin(Self::of(app, self.id, self.grant.clone())).await
     }
 
-    async fn of(app: &App, id: VideoId, grant: Option<GrantInPath>) -> Result<Self, ApiError> {
+    async fn of(app: &Library, id: VideoId, grant: Option<GrantInPath>) -> Result<Self, ApiError> {
         let mut state = app.store.media_state(id).await?;
         if let Some(GrantInPath(text)) = &grant {
             let playable =
@@ -117,17 +117,17 @@ impl Playable {
     }
 }
 
-impl FromRequestParts<App> for Playable {
+impl<S: AsRef<Library> + Sync> FromRequestParts<S> for Playable {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
         let id = path_id(parts).await?;
-        Self::of(app, id, parts.extensions.get().cloned()).await
+        Self::of(state.as_ref(), id, parts.extensions.get().cloned()).await
     }
 }
 
 /// The reason in a valid grant whose holder still counts.
-async fn reason_in(app: &App, id: VideoId, grant: &str) -> Result<Option<Reason>, ApiError> {
+async fn reason_in(app: &Library, id: VideoId, grant: &str) -> Result<Option<Reason>, ApiError> {
     let Some(Grant { reason, holder }) = app.accounts.grants().await?.verify(grant, id, app.now()) else {
         return Ok(None);
     };

@@ -9,7 +9,7 @@ use triton_metadata::store::{StoreError, Stored};
 use triton_records::{RecordKey, StreamRecord};
 
 use super::{path_id, wait_for_record};
-use crate::app::App;
+use crate::library::Library;
 
 /// The stream in the path of a request, if the caller manages it.
 pub(crate) struct ManagedStream {
@@ -17,17 +17,18 @@ pub(crate) struct ManagedStream {
     pub(crate) caller: Identity,
 }
 
-impl FromRequestParts<App> for ManagedStream {
+impl<S: AsRef<Library> + Sync> FromRequestParts<S> for ManagedStream {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let app = state.as_ref();
         let caller = Identity::from_request_parts(parts, app).await?;
         Ok(Self { stream: find_managed(app, &caller, path_id(parts).await?).await?.value, caller })
     }
 }
 
 /// Finds a stream, also if another web service has just created it.
-pub(crate) async fn find_stream(app: &App, id: StreamId) -> Result<Option<Stored<StreamRecord>>, StoreError> {
+pub(crate) async fn find_stream(app: &Library, id: StreamId) -> Result<Option<Stored<StreamRecord>>, StoreError> {
     if id.is_new() && !app.membership.is_alone() {
         wait_for_record(app, RecordKey::stream(id)).await?;
     }
@@ -35,7 +36,11 @@ pub(crate) async fn find_stream(app: &App, id: StreamId) -> Result<Option<Stored
 }
 
 /// Finds a stream whose next broadcast the caller could watch. To everyone else, it does not exist.
-pub(crate) async fn find_visible(app: &App, caller: &Identity, id: StreamId) -> Result<Stored<StreamRecord>, ApiError> {
+pub(crate) async fn find_visible(
+    app: &Library,
+    caller: &Identity,
+    id: StreamId,
+) -> Result<Stored<StreamRecord>, ApiError> {
     let missing = || ApiError::not_found(format!("There is no stream {id}."));
     let stream = find_stream(app, id).await?.ok_or_else(missing)?;
     let video = stream.value.as_video(app.now());
@@ -44,7 +49,11 @@ pub(crate) async fn find_visible(app: &App, caller: &Identity, id: StreamId) -> 
 }
 
 /// Finds a stream that the caller manages.
-pub(crate) async fn find_managed(app: &App, caller: &Identity, id: StreamId) -> Result<Stored<StreamRecord>, ApiError> {
+pub(crate) async fn find_managed(
+    app: &Library,
+    caller: &Identity,
+    id: StreamId,
+) -> Result<Stored<StreamRecord>, ApiError> {
     let stream = find_visible(app, caller, id).await?;
     if may_manage_stream(caller, &stream.value, app.now()) {
         return Ok(stream);

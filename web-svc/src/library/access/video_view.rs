@@ -25,19 +25,18 @@ use triton_records::{
 
 use super::{audience, download, loan_view};
 use crate::{
-    app::App,
     base::http::etag::Tagged,
-    library::{collections::people, videos::lifecycle::forecast},
+    library::{Library, collections::people, videos::lifecycle::forecast},
 };
 
 /// Converts a video to its API type for a caller who may watch it.
-pub(crate) async fn view(app: &App, caller: &Identity, record: &VideoRecord) -> Result<Video, ApiError> {
+pub(crate) async fn view(app: &Library, caller: &Identity, record: &VideoRecord) -> Result<Video, ApiError> {
     view_through(app, caller, record, &app.store.collections_of(record).await?, None).await
 }
 
 /// Like [`view`], for a caller who may have come `through` a collection, and so knows it even if it is unlisted.
 pub(crate) async fn view_through(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     record: &VideoRecord,
     collections: &VideoCollections,
@@ -96,7 +95,7 @@ pub(crate) async fn view_through(
 }
 
 /// The part of a view that only depends on the `prefix` of its addresses.
-async fn common_view(app: &App, record: &VideoRecord, prefix: &str) -> Result<Video, ApiError> {
+async fn common_view(app: &Library, record: &VideoRecord, prefix: &str) -> Result<Video, ApiError> {
     let mut video = api_view::video(record, app.jobs_of(record).await?.progress, prefix);
     if let Some(playback) = &mut video.playback {
         playback.media_url = app.media_url.as_ref().map(ToString::to_string);
@@ -144,7 +143,7 @@ fn notices(record: &VideoRecord, collections: &VideoCollections, now: Timestamp)
 }
 
 /// Converts a video to its API type for somebody who has opened a link of the video or of one of its collections.
-pub(crate) async fn view_with_link(app: &App, record: &VideoRecord, link: &LinkRecord) -> Result<Video, ApiError> {
+pub(crate) async fn view_with_link(app: &Library, record: &VideoRecord, link: &LinkRecord) -> Result<Video, ApiError> {
     let now = app.now();
     let grant = app.accounts.grants().await?.issue(record.id, Reason::Link(link.id), now, link.expires_at);
     let mut video = common_view(app, record, &format!("{}{grant}", grant::PREFIX)).await?;
@@ -154,7 +153,7 @@ pub(crate) async fn view_with_link(app: &App, record: &VideoRecord, link: &LinkR
 }
 
 /// The name of the person who created a link.
-pub(crate) async fn link_maker(app: &App, link: &LinkRecord) -> Result<Option<String>, StoreError> {
+pub(crate) async fn link_maker(app: &Library, link: &LinkRecord) -> Result<Option<String>, StoreError> {
     let Some(id) = link.created_by else { return Ok(None) };
     Ok(app.accounts.user(id).await?.map(|user| user.display_name))
 }
@@ -162,7 +161,7 @@ pub(crate) async fn link_maker(app: &App, link: &LinkRecord) -> Result<Option<St
 /// The beginning of the addresses of a video's media. Those of a restricted video contain a grant, which ends with the
 /// caller's reason for watching. An edit can take the right from its own caller, who then gets no grant.
 pub(crate) async fn media_prefix(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     record: &VideoRecord,
     collections: &VideoCollections,
@@ -176,6 +175,6 @@ pub(crate) async fn media_prefix(
     Ok(format!("{}{grant}", grant::PREFIX))
 }
 
-pub(crate) async fn tagged(app: &App, caller: &Identity, video: &Stored<VideoRecord>) -> Result<Tagged, ApiError> {
+pub(crate) async fn tagged(app: &Library, caller: &Identity, video: &Stored<VideoRecord>) -> Result<Tagged, ApiError> {
     Ok(Tagged { video: view(app, caller, &video.value).await?, revision: video.revision })
 }

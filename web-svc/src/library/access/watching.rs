@@ -7,7 +7,7 @@ use triton_http::ApiError;
 use triton_records::VideoRecord;
 
 use super::{Authorized, Playable, Watch, media_prefix, playable::GrantInPath};
-use crate::{app::App, library::videos::find};
+use crate::library::{Library, videos::find};
 
 /// A video that the client may watch.
 pub(crate) struct Watching {
@@ -16,10 +16,11 @@ pub(crate) struct Watching {
     pub(crate) media_prefix: String,
 }
 
-impl FromRequestParts<App> for Watching {
+impl<S: AsRef<Library> + Sync> FromRequestParts<S> for Watching {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let app = state.as_ref();
         if let Some(GrantInPath(granted)) = parts.extensions.get::<GrantInPath>().cloned() {
             let playable = Playable::from_request_parts(parts, app).await?;
             let video = find(app, playable.id()).await?.value;

@@ -18,13 +18,11 @@ use triton_records::{
 };
 
 use super::{entries, loans::Borrowed, people};
-use crate::{
-    app::App,
-    library::{
-        access::{self, collection_address, loan_view, view_through, view_with_link},
-        links::hand_ins,
-        videos::watch_positions,
-    },
+use crate::library::{
+    Library,
+    access::{self, collection_address, loan_view, view_through, view_with_link},
+    links::hand_ins,
+    videos::watch_positions,
 };
 
 /// The number of lent videos that are tried to find out if a ZIP file would have any.
@@ -32,7 +30,7 @@ const LENT_DOWNLOADS_TRIED_MAX: usize = 20;
 
 /// Somebody who looks at a collection that they may watch.
 pub(crate) struct Visit<'a> {
-    pub(crate) app: &'a App,
+    pub(crate) app: &'a Library,
     pub(crate) caller: &'a Identity,
     pub(crate) collection: &'a CollectionRecord,
     /// The guest link with which they came.
@@ -199,7 +197,7 @@ impl Visit<'_> {
     }
 }
 
-async fn course(app: &App, collection: &CollectionRecord) -> Result<Option<Course>, ApiError> {
+async fn course(app: &Library, collection: &CollectionRecord) -> Result<Option<Course>, ApiError> {
     let Some(id) = &collection.course else { return Ok(None) };
     let has_member_list =
         app.store.get::<CourseRecord>(&id.key()).await?.is_some_and(|one| one.value.members_url.is_some());

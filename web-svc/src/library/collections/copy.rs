@@ -14,11 +14,11 @@ use triton_metadata::store::EntryListing;
 use triton_records::{CollectionRecord, audience};
 
 use super::{collection_view::reaches_audience, create, delete, entries, loans, noted};
-use crate::app::App;
+use crate::library::Library;
 
 /// Copies a collection that the caller may watch. Returns the copy, and the videos that it lacks.
 pub(crate) async fn copy(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     original: &CollectionRecord,
     NewCopy { title, allow_download }: NewCopy,
@@ -58,7 +58,7 @@ pub(crate) async fn copy(
 }
 
 async fn fill(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     copy: &CollectionRecord,
     videos: &[VideoId],

@@ -14,7 +14,7 @@ use triton_metadata::{
 use triton_records::CollectionRecord;
 
 use super::noted;
-use crate::{app::App, library::access::require_on_collection};
+use crate::library::{Library, access::require_on_collection};
 
 /// The last year of a day of deletion.
 pub(crate) const YEAR_MAX: i16 = 2200;
@@ -23,7 +23,7 @@ const NOTICE_MIN: SignedDuration = SignedDuration::from_hours(1);
 
 /// Sets, confirms or removes the day. Only the same day confirms a waiting deletion, so that a mistyped year deletes nothing.
 pub(super) fn set(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     before: &CollectionRecord,
     after: &mut CollectionRecord,

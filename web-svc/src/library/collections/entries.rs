@@ -18,11 +18,11 @@ use triton_metadata::{
 };
 use triton_records::{CollectionRecord, EntriesRecord, RecordKey};
 
-use crate::app::App;
+use crate::library::Library;
 
 /// The videos that a caller finds in a collection that they may watch, in its order.
 pub(crate) async fn listed(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     collection: &CollectionRecord,
     filter: EntryListing,
@@ -33,18 +33,18 @@ pub(crate) async fn listed(
 }
 
 /// Makes a change conflict with all videos that get a place in the collection from now on.
-pub(super) async fn unchanged(app: &App, id: CollectionId, change: Change) -> Result<Change, StoreError> {
+pub(super) async fn unchanged(app: &Library, id: CollectionId, change: Change) -> Result<Change, StoreError> {
     Ok(change.require(RecordKey::entries(id), read(app, &RecordKey::entries(id)).await?.1))
 }
 
 /// The saved videos and the pins of a person.
-pub(crate) async fn saved_by(app: &App, person: UserId) -> Result<EntriesRecord, StoreError> {
+pub(crate) async fn saved_by(app: &Library, person: UserId) -> Result<EntriesRecord, StoreError> {
     Ok(read(app, &RecordKey::saved(person)).await?.0)
 }
 
 /// Checks that more videos fit into a collection.
 pub(crate) async fn check_room(
-    app: &App,
+    app: &Library,
     collection: &CollectionRecord,
     more: usize,
 ) -> Result<Result<(), Refusal>, StoreError> {
@@ -53,7 +53,7 @@ pub(crate) async fn check_room(
 
 /// Adds to a change that videos have come home to the end of a collection.
 pub(crate) async fn with_moved_in(
-    app: &App,
+    app: &Library,
     collection: &CollectionRecord,
     videos: &[VideoId],
     change: Change,
@@ -67,7 +67,7 @@ pub(crate) async fn with_moved_in(
 
 /// Puts videos before another one, or at the end. Those that are not in the collection yet become shortcuts.
 pub(crate) async fn place(
-    app: &App,
+    app: &Library,
     collection: &CollectionRecord,
     videos: &[VideoId],
     before: Option<VideoId>,
@@ -77,7 +77,7 @@ pub(crate) async fn place(
 
 /// Checks that [`place`] would accept these videos now.
 pub(super) async fn check_places(
-    app: &App,
+    app: &Library,
     collection: &CollectionRecord,
     videos: &[VideoId],
     before: Option<VideoId>,
@@ -101,7 +101,11 @@ fn put(entries: &mut EntriesRecord, videos: &[VideoId], before: Option<VideoId>)
 }
 
 /// Removes a shortcut. A video at home in the collection stays.
-pub(crate) async fn remove_shortcut(app: &App, collection: &CollectionRecord, video: VideoId) -> Result<(), ApiError> {
+pub(crate) async fn remove_shortcut(
+    app: &Library,
+    collection: &CollectionRecord,
+    video: VideoId,
+) -> Result<(), ApiError> {
     change(app, collection, |EntriesRecord { order, shortcuts, .. }| {
         if !shortcuts.contains(&video) && order.contains(&video) {
             let detail =
@@ -117,7 +121,7 @@ pub(crate) async fn remove_shortcut(app: &App, collection: &CollectionRecord, vi
 
 /// Changes a person's pins to those that are kept, followed by `added`.
 pub(crate) async fn set_pins(
-    app: &App,
+    app: &Library,
     person: UserId,
     is_kept: impl Fn(CollectionId) -> bool,
     added: Option<CollectionId>,
@@ -132,7 +136,7 @@ pub(crate) async fn set_pins(
 }
 
 /// Marks a person's notices up to this time as read.
-pub(crate) async fn set_notices_read(app: &App, person: UserId, until: Timestamp) -> Result<(), ApiError> {
+pub(crate) async fn set_notices_read(app: &Library, person: UserId, until: Timestamp) -> Result<(), ApiError> {
     change(app, &CollectionRecord::saved_by(person, app.now()), |entries| {
         entries.notices_read_at = entries.notices_read_at.max(Some(until));
         Ok(())
@@ -146,7 +150,7 @@ fn check_count(videos: usize) -> Result<(), Refusal> {
 }
 
 async fn change(
-    app: &App,
+    app: &Library,
     collection: &CollectionRecord,
     edit: impl Fn(&mut EntriesRecord) -> Result<(), ApiError>,
 ) -> Result<(), ApiError> {
@@ -165,7 +169,7 @@ async fn change(
 }
 
 /// The entries with exactly the videos that the collection has now. Deleted ones keep their place while they can be restored.
-async fn current(app: &App, collection: &CollectionRecord) -> Result<(EntriesRecord, Expect), StoreError> {
+async fn current(app: &Library, collection: &CollectionRecord) -> Result<(EntriesRecord, Expect), StoreError> {
     let (mut entries, expect) = read(app, &key(collection)).await?;
     let mut members = app.store.videos_at_home_in(collection.id).await?;
     members.extend(app.store.videos_lent_to(collection.id).await?);
@@ -177,7 +181,7 @@ async fn current(app: &App, collection: &CollectionRecord) -> Result<(EntriesRec
     Ok((entries, expect))
 }
 
-async fn read(app: &App, key: &RecordKey) -> Result<(EntriesRecord, Expect), StoreError> {
+async fn read(app: &Library, key: &RecordKey) -> Result<(EntriesRecord, Expect), StoreError> {
     let stored = app.store.get::<EntriesRecord>(key).await?;
     Ok(stored.map_or_else(
         || (EntriesRecord::default(), Expect::Absent),

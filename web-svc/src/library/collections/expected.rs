@@ -13,11 +13,11 @@ use triton_api::{
 use triton_metadata::store::StoreError;
 use triton_records::CollectionRecord;
 
-use crate::app::App;
+use crate::library::Library;
 
 /// The expected people, for a caller who manages the collection. Disabled accounts are left out.
 pub(crate) async fn people(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     collection: &CollectionRecord,
 ) -> Result<Vec<UserRecord>, StoreError> {

@@ -16,9 +16,9 @@ use triton_records::{CollectionRecord, LoanRecord, NoticeEntry, VideoRecord};
 
 use super::{entries, noted};
 use crate::{
-    app::App,
     base::events::causes,
     library::{
+        Library,
         access::{Authorized, Manage, visible_video},
         videos::details::checked_time,
     },
@@ -27,7 +27,7 @@ use crate::{
 /// Lends videos to a collection that the caller manages, and puts them before another one or at the end. All videos are
 /// checked before the first one is lent. Those at home in the collection only change their place.
 pub(crate) async fn lend(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     collection: &CollectionRecord,
     ids: &[VideoId],
@@ -48,7 +48,7 @@ pub(crate) async fn lend(
 
 /// Lends videos that the caller manages. Returns those that were not lent before.
 pub(super) async fn commit(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     collection: CollectionId,
     ids: &[VideoId],
@@ -94,7 +94,7 @@ pub(crate) fn check_lendable(video: &VideoRecord, collection: CollectionId) -> R
 
 /// Ends a loan, if there is one. The caller manages the video or the collection.
 pub(crate) async fn end(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     video: VideoId,
     collection: CollectionId,
@@ -106,7 +106,7 @@ pub(crate) async fn end(
 
 /// Changes the start of a loan to a collection that the caller manages.
 pub(crate) async fn schedule(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     id: VideoId,
     collection: CollectionId,
@@ -127,7 +127,7 @@ pub(crate) async fn schedule(
 
 /// Lets the audience of a collection download a lent video, or ends that. The caller manages both.
 pub(crate) async fn allow_download(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     id: VideoId,
     collection: CollectionId,
@@ -159,7 +159,7 @@ pub(crate) struct Borrowed {
 }
 
 impl Borrowed {
-    pub(crate) async fn of(app: &App, caller: &Identity, collection: CollectionId) -> Result<Self, StoreError> {
+    pub(crate) async fn of(app: &Library, caller: &Identity, collection: CollectionId) -> Result<Self, StoreError> {
         let mut borrowed = Self { count: 0, foreign: Vec::new(), foreign_in_trash: Vec::new() };
         for loans in app.store.loans(LoanScope::To(collection)).await? {
             let Some(video) = app.accounts.sample_of(&loans).await? else { continue };
@@ -174,7 +174,7 @@ impl Borrowed {
     }
 
     /// The first videos that the caller does not manage.
-    pub(crate) async fn named_foreign(&self, app: &App, caller: &Identity) -> Result<Vec<NamedVideo>, StoreError> {
+    pub(crate) async fn named_foreign(&self, app: &Library, caller: &Identity) -> Result<Vec<NamedVideo>, StoreError> {
         let mut named = Vec::new();
         for id in self.foreign.iter().take(FOREIGN_LOANS_NAMED_MAX) {
             named.push(NamedVideo { id: *id, title: visible_video(app, caller, *id).await?.map(|video| video.title) });
@@ -185,7 +185,11 @@ impl Borrowed {
 
 /// Call this last before a collection reaches more people. It refuses a caller who does not manage all lent videos. Videos
 /// in the trash are no obstacle, because nobody could remove them: their loans end instead.
-pub(crate) async fn prepare_widening(app: &App, caller: &Identity, collection: CollectionId) -> Result<(), ApiError> {
+pub(crate) async fn prepare_widening(
+    app: &Library,
+    caller: &Identity,
+    collection: CollectionId,
+) -> Result<(), ApiError> {
     let borrowed = Borrowed::of(app, caller, collection).await?;
     if borrowed.foreign.is_empty() {
         return app.accounts.end_loans(&borrowed.foreign_in_trash, collection).await.map(drop);
@@ -205,7 +209,7 @@ pub(crate) async fn prepare_widening(app: &App, caller: &Identity, collection: C
 
 /// Gives each loan of a leaving person to the first of these `heirs` who has the right, or else to the owner of its video or
 /// collection. It goes to the administrator if none of them has the right.
-pub(crate) async fn pass_on(app: &App, admin: &Identity, leaver: UserId, heirs: &[UserId]) -> Result<(), ApiError> {
+pub(crate) async fn pass_on(app: &Library, admin: &Identity, leaver: UserId, heirs: &[UserId]) -> Result<(), ApiError> {
     for loans in app.store.loans(LoanScope::By(leaver)).await? {
         let of_video = app.accounts.sample_of(&loans).await?.and_then(|video| video.access.owner);
         let of_borrower = app.store.collection(loans.collection).await?.and_then(|one| one.value.access.owner);
@@ -226,7 +230,7 @@ pub(crate) async fn pass_on(app: &App, admin: &Identity, leaver: UserId, heirs: 
     Ok(())
 }
 
-async fn first_lender(app: &App, candidates: &[UserId], loans: &AlikeLoans) -> Result<Option<UserId>, StoreError> {
+async fn first_lender(app: &Library, candidates: &[UserId], loans: &AlikeLoans) -> Result<Option<UserId>, StoreError> {
     for id in candidates {
         if let Some(identity) = app.accounts.identity_of(*id).await?
             && app.accounts.could_lend(&identity, loans).await?

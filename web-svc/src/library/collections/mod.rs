@@ -27,9 +27,9 @@ use triton_metadata::{
 use triton_records::{CollectionRecord, People, RecordKey, Title};
 
 use crate::{
-    app::App,
     base::events::causes,
     library::{
+        Library,
         access::{no_collection, require_on_collection},
         links::assignments,
         streams,
@@ -37,13 +37,13 @@ use crate::{
     },
 };
 
-pub(crate) async fn find(app: &App, id: CollectionId) -> Result<Stored<CollectionRecord>, ApiError> {
+pub(crate) async fn find(app: &Library, id: CollectionId) -> Result<Stored<CollectionRecord>, ApiError> {
     app.store.collection(id).await?.ok_or_else(|| no_collection(id))
 }
 
 /// Creates a collection that belongs to the caller.
 pub(crate) async fn create(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     details: &CollectionPatch,
 ) -> Result<CollectionRecord, ApiError> {
@@ -60,7 +60,7 @@ pub(crate) async fn create(
 }
 
 pub(crate) async fn edit(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     id: CollectionId,
     patch: &CollectionPatch,
@@ -88,7 +88,7 @@ pub(crate) async fn edit(
 
 /// Checks that the caller may show the collection to more people, and makes the change conflict with new loans.
 pub(crate) async fn with_widening(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     id: CollectionId,
     change: Change,
@@ -109,7 +109,7 @@ fn is_widened(before: &CollectionRecord, after: &CollectionRecord) -> bool {
 }
 
 /// Deletes a collection with its links and the loans to it. Its videos keep their own audience and their loans.
-pub(crate) async fn delete(app: &App, caller: &Identity, id: CollectionId) -> Result<(), ApiError> {
+pub(crate) async fn delete(app: &Library, caller: &Identity, id: CollectionId) -> Result<(), ApiError> {
     while decide(&*app.journal, || next_deletion(app, caller, id)).await? {}
     app.accounts.note(caller, vec![noted("collection-deleted", id)]).await;
     app.accounts.end_unentitled_links_in(id).await?;
@@ -117,7 +117,7 @@ pub(crate) async fn delete(app: &App, caller: &Identity, id: CollectionId) -> Re
 }
 
 /// The next step of a deletion, and true if more follow. The assignments go first, so that a crash leaves no stray records.
-async fn next_deletion(app: &App, caller: &Identity, id: CollectionId) -> Result<(bool, Option<Change>), ApiError> {
+async fn next_deletion(app: &Library, caller: &Identity, id: CollectionId) -> Result<(bool, Option<Change>), ApiError> {
     let stored = find(app, id).await?;
     require_on_collection(caller, Action::Own, &stored.value, app.now())?;
     if !stored.value.hand_in_links.is_empty() {
@@ -130,7 +130,7 @@ async fn next_deletion(app: &App, caller: &Identity, id: CollectionId) -> Result
 
 /// The changed collection, and the changes that administrators can look up.
 async fn patched(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     before: &CollectionRecord,
     patch: &CollectionPatch,
@@ -187,7 +187,11 @@ async fn patched(
 }
 
 /// The changes of the end and of the archive. Older processes would ignore both.
-fn noted_ends(app: &App, before: &CollectionRecord, after: &CollectionRecord) -> Result<Vec<NotedChange>, ApiError> {
+fn noted_ends(
+    app: &Library,
+    before: &CollectionRecord,
+    after: &CollectionRecord,
+) -> Result<Vec<NotedChange>, ApiError> {
     let (has_new_end, has_moved) =
         (after.available_until != before.available_until, after.is_archived != before.is_archived);
     if (has_new_end && after.available_until.is_some()) || (has_moved && after.is_archived) {

@@ -9,13 +9,13 @@ use triton_http::ApiError;
 use triton_metadata::store::StoreError;
 use triton_records::{People, VideoAccess};
 
-use crate::app::App;
+use crate::library::Library;
 
 /// The maximum number of people, and of groups, in an audience or among the editors.
 const NAMES_MAX: usize = 200;
 
 /// Looks up people, and the spelling of the groups that are not among those to be `kept`.
-pub(crate) async fn look_up(app: &App, names: &SharedWith, kept: &[String]) -> Result<People, ApiError> {
+pub(crate) async fn look_up(app: &Library, names: &SharedWith, kept: &[String]) -> Result<People, ApiError> {
     let SharedWith { users, groups } = names;
     if users.len() > NAMES_MAX || groups.len() > NAMES_MAX {
         let detail = format!("You can name at most {NAMES_MAX} people and {NAMES_MAX} groups.");
@@ -26,7 +26,7 @@ pub(crate) async fn look_up(app: &App, names: &SharedWith, kept: &[String]) -> R
 }
 
 /// Like [`look_up`], and checks that new editors have the role for that.
-pub(super) async fn look_up_editors(app: &App, names: &SharedWith, kept: &People) -> Result<People, ApiError> {
+pub(super) async fn look_up_editors(app: &Library, names: &SharedWith, kept: &People) -> Result<People, ApiError> {
     let editors = look_up(app, names, &kept.groups).await?;
     for (name, id) in names.users.iter().zip(&editors.users) {
         if !kept.users.contains(id) {
@@ -37,7 +37,7 @@ pub(super) async fn look_up_editors(app: &App, names: &SharedWith, kept: &People
 }
 
 /// The person with this user name, who must be able to own and edit videos.
-pub(crate) async fn creator(app: &App, name: &str) -> Result<UserId, ApiError> {
+pub(crate) async fn creator(app: &Library, name: &str) -> Result<UserId, ApiError> {
     for id in app.accounts.ids_of(&[name.to_owned()]).await? {
         if app.accounts.user(id).await?.is_some_and(|user| user.role != Role::Viewer) {
             return Ok(id);
@@ -48,7 +48,7 @@ pub(crate) async fn creator(app: &App, name: &str) -> Result<UserId, ApiError> {
 }
 
 /// Leaves out deleted people. Clients never see them, so a new list without them takes access from nobody.
-pub(crate) async fn existing(app: &App, people: People) -> Result<People, StoreError> {
+pub(crate) async fn existing(app: &Library, people: People) -> Result<People, StoreError> {
     let mut users = Vec::with_capacity(people.users.len());
     for id in people.users {
         users.extend(app.accounts.user(id).await?.map(|user| user.id));
@@ -57,7 +57,7 @@ pub(crate) async fn existing(app: &App, people: People) -> Result<People, StoreE
 }
 
 /// Converts people to their user names.
-pub(crate) async fn names(app: &App, people: People) -> Result<SharedWith, StoreError> {
+pub(crate) async fn names(app: &Library, people: People) -> Result<SharedWith, StoreError> {
     let mut users = Vec::with_capacity(people.users.len());
     for id in people.users {
         users.extend(app.accounts.user(id).await?.map(|user| user.name));
@@ -67,7 +67,7 @@ pub(crate) async fn names(app: &App, people: People) -> Result<SharedWith, Store
 
 /// The name of the owner, for callers who are signed in.
 pub(crate) async fn owner_name(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     access: &VideoAccess,
 ) -> Result<Option<String>, StoreError> {

@@ -24,16 +24,15 @@ use triton_records::{Assignments, CollectionLinkTarget, CollectionRecord, Instru
 
 use super::{check_end, checked_name, new_link, remove_ended};
 use crate::{
-    app::App,
     base::events::causes,
-    library::{access::require_on_collection, collections},
+    library::{Library, access::require_on_collection, collections},
 };
 
 const OPEN_FOR_DEFAULT: SignedDuration = SignedDuration::from_hours(14 * 24);
 const QUOTA_BYTES_DEFAULT: u64 = 20_000_000_000;
 
 pub(crate) async fn create(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     id: CollectionId,
     new: NewHandInLink,
@@ -63,7 +62,7 @@ pub(crate) async fn create(
 
 /// Changes an assignment. Its date may have passed.
 pub(crate) async fn edit(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     collection: CollectionId,
     id: LinkId,
@@ -100,7 +99,12 @@ pub(crate) async fn edit(
 }
 
 /// Removes an assignment for good. Its videos stay.
-pub(crate) async fn end(app: &App, caller: &Identity, collection: CollectionId, id: LinkId) -> Result<(), ApiError> {
+pub(crate) async fn end(
+    app: &Library,
+    caller: &Identity,
+    collection: CollectionId,
+    id: LinkId,
+) -> Result<(), ApiError> {
     decide(&*app.journal, || async {
         let before = find_managed(app, caller, collection).await?;
         let link = before.value.hand_in_links.iter().find(|link| link.id == id).ok_or_else(no_assignment)?;
@@ -115,14 +119,14 @@ pub(crate) async fn end(app: &App, caller: &Identity, collection: CollectionId, 
 }
 
 /// Deletes as many of a collection's oldest assignments as one change holds.
-pub(crate) async fn deletion_of_oldest(app: &App, before: &Stored<CollectionRecord>) -> Result<Change, ApiError> {
+pub(crate) async fn deletion_of_oldest(app: &Library, before: &Stored<CollectionRecord>) -> Result<Change, ApiError> {
     let mut after = before.value.clone();
     let count = after.hand_in_links.len().min(ASSIGNMENTS_PER_CHANGE);
     let change = after.hand_in_links.drain(..count).fold(Change::new(), |change, link| without_records(change, &link));
     Ok(change.put_collection(&app.store, &*app.journal, before, &mut after).await?)
 }
 
-pub(crate) async fn instructions(app: &App, id: LinkId) -> Result<Option<String>, StoreError> {
+pub(crate) async fn instructions(app: &Library, id: LinkId) -> Result<Option<String>, StoreError> {
     Ok(app.store.get::<InstructionsRecord>(&RecordKey::instructions(id)).await?.map(|stored| stored.value.text))
 }
 
@@ -130,7 +134,11 @@ pub(crate) fn no_assignment() -> ApiError {
     ApiError::not_found("There is no such link.")
 }
 
-async fn find_managed(app: &App, caller: &Identity, id: CollectionId) -> Result<Stored<CollectionRecord>, ApiError> {
+async fn find_managed(
+    app: &Library,
+    caller: &Identity,
+    id: CollectionId,
+) -> Result<Stored<CollectionRecord>, ApiError> {
     let stored = collections::find(app, id).await?;
     require_on_collection(caller, Action::Manage, &stored.value, app.now())?;
     Ok(stored)
@@ -138,7 +146,7 @@ async fn find_managed(app: &App, caller: &Identity, id: CollectionId) -> Result<
 
 /// Adds a new or changed assignment to the change, with its notices.
 async fn with_assignment(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     mut change: Change,
     before: &Stored<CollectionRecord>,
@@ -165,7 +173,7 @@ async fn with_assignment(
 }
 
 /// If the list is full, takes an assignment out that is over.
-fn make_room(app: &App, list: &mut Vec<LinkRecord>) -> Result<Option<LinkRecord>, ApiError> {
+fn make_room(app: &Library, list: &mut Vec<LinkRecord>) -> Result<Option<LinkRecord>, ApiError> {
     let max =
         if app.membership.require(Feature::Assignments).is_ok() { HAND_IN_LINKS_MAX } else { Assignments::FORMER_MAX };
     // An expired assignment still says who is missing, so one that somebody has removed goes first.
@@ -181,7 +189,7 @@ fn without_records(change: Change, link: &LinkRecord) -> Change {
 }
 
 /// `None` keeps the instructions, and an empty text deletes them.
-fn change_of_instructions(app: &App, id: LinkId, text: Option<&str>) -> Result<Change, ApiError> {
+fn change_of_instructions(app: &Library, id: LinkId, text: Option<&str>) -> Result<Change, ApiError> {
     let Some(text) = text.map(str::trim) else { return Ok(Change::new()) };
     let key = RecordKey::instructions(id);
     if text.is_empty() {

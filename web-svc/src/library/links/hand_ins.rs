@@ -20,10 +20,7 @@ use triton_metadata::{
 use triton_records::{CollectionLinkTarget, CollectionRecord, LinkRecord, UploadRecord, VideoRecord};
 
 use super::{assignments::no_assignment, open_collection};
-use crate::{
-    app::App,
-    library::{collections::expected, videos::lifecycle::CommitError},
-};
+use crate::library::{Library, collections::expected, videos::lifecycle::CommitError};
 
 /// The time after the date in which an upload can be finished. Without an end, one early byte would keep it open for ever.
 const FINISH_WITHIN: SignedDuration = SignedDuration::from_hours(24);
@@ -35,13 +32,13 @@ pub(crate) struct OpenLink {
     pub(crate) link: LinkRecord,
 }
 
-pub(crate) async fn open(app: &App, token: &str) -> Result<OpenLink, ApiError> {
+pub(crate) async fn open(app: &Library, token: &str) -> Result<OpenLink, ApiError> {
     let (collection, link) = open_collection(app, token, open_links).await?;
     Ok(OpenLink { collection, link })
 }
 
 /// Returns true if the token may continue an upload. It began in time, so neither the date nor a new address stops it.
-pub(crate) async fn may_continue(app: &App, token: &str, upload: &UploadRecord) -> Result<bool, StoreError> {
+pub(crate) async fn may_continue(app: &Library, token: &str, upload: &UploadRecord) -> Result<bool, StoreError> {
     let began_with_token = upload.hand_in_token_hash == Some(token_hash(token));
     let home = match app.store.get::<CollectionLinkTarget>(&collection_link_key(token)).await? {
         Some(target) => Some(target.value.collection_id),
@@ -71,7 +68,7 @@ pub(crate) fn finds_links(caller: &Identity, collection: &CollectionRecord, now:
 
 /// The open links that the collection shows to the caller.
 pub(crate) async fn listed(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     collection: &CollectionRecord,
 ) -> Result<Vec<ListedHandInLink>, StoreError> {
@@ -89,14 +86,14 @@ pub(crate) async fn listed(
 }
 
 /// The assignments for which a video of the caller has arrived.
-pub(crate) async fn done_by(app: &App, caller: &Identity) -> Result<HashSet<LinkId>, StoreError> {
+pub(crate) async fn done_by(app: &Library, caller: &Identity) -> Result<HashSet<LinkId>, StoreError> {
     let Some(person) = caller.viewer_id() else { return Ok(HashSet::new()) };
     Ok(app.store.handed_in_by(person).await?.iter().map(|sent| sent.link).collect())
 }
 
 /// The videos that the caller has handed in for a collection, or `only` for one assignment, the earliest first.
 pub(crate) async fn sent_by(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     collection: &CollectionRecord,
     only: Option<LinkId>,
@@ -133,7 +130,7 @@ fn own_view(sender: &Identity, video: &VideoRecord, assignment: Option<&LinkReco
 
 /// The people of the audience, or of one of its groups, who have not handed in. The caller manages the collection.
 pub(crate) async fn missing(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     collection: &CollectionRecord,
     link: LinkId,
@@ -163,7 +160,7 @@ pub(crate) async fn missing(
 impl OpenLink {
     /// Makes a change conflict with every other upload that the link begins from now on. So two web services never give
     /// away the same bytes of its quota.
-    pub(crate) async fn with_reservation<E: CommitError>(&self, app: &App, change: Change) -> Result<Change, E> {
+    pub(crate) async fn with_reservation<E: CommitError>(&self, app: &Library, change: Change) -> Result<Change, E> {
         let key = collection_link_key(&self.link.token);
         let ended = || Refusal::new(ProblemType::NotFound, "This link has ended.");
         let target = app.store.get::<CollectionLinkTarget>(&key).await?.ok_or_else(ended)?;

@@ -34,12 +34,10 @@ use triton_records::{
     audience,
 };
 
-use crate::{
-    app::App,
-    library::{
-        access::{Manage, Permit, require_on_collection},
-        collections, streams, videos,
-    },
+use crate::library::{
+    Library,
+    access::{Manage, Permit, require_on_collection},
+    collections, streams, videos,
 };
 
 /// The guest links of a video, a collection or a stream.
@@ -52,7 +50,12 @@ pub(crate) enum Links<'a> {
 
 impl Links<'_> {
     /// Creates a guest link.
-    pub(crate) async fn create(self, app: &App, caller: &Identity, new: NewShareLink) -> Result<LinkRecord, ApiError> {
+    pub(crate) async fn create(
+        self,
+        app: &Library,
+        caller: &Identity,
+        new: NewShareLink,
+    ) -> Result<LinkRecord, ApiError> {
         self.check_room(app, caller).await?;
         self.add(app, caller, new_link(app, caller, new).await?).await
     }
@@ -60,7 +63,7 @@ impl Links<'_> {
     /// Ends a link, or makes it work again. It then rests on the caller's right, because its maker may have lost theirs.
     pub(crate) async fn set_ended(
         self,
-        app: &App,
+        app: &Library,
         caller: &Identity,
         id: LinkId,
         ended: bool,
@@ -78,11 +81,11 @@ impl Links<'_> {
     }
 
     /// Hashing a password takes long, so this comes first.
-    async fn check_room(self, app: &App, caller: &Identity) -> Result<(), ApiError> {
+    async fn check_room(self, app: &Library, caller: &Identity) -> Result<(), ApiError> {
         self.prepare(app, caller, |list| Ok(((), self.make_room(list, app.now())?))).await.map(drop)
     }
 
-    async fn add(self, app: &App, caller: &Identity, link: LinkRecord) -> Result<LinkRecord, ApiError> {
+    async fn add(self, app: &Library, caller: &Identity, link: LinkRecord) -> Result<LinkRecord, ApiError> {
         self.commit(app, caller, |list| {
             let (change, key) = (self.make_room(list, app.now())?, self.key(&link.token));
             list.push(link.clone());
@@ -118,7 +121,7 @@ impl Links<'_> {
     /// Commits the edit of one link. For a collection or a stream, also notes it for administrators.
     async fn commit(
         self,
-        app: &App,
+        app: &Library,
         caller: &Identity,
         edit: impl Fn(&mut Vec<LinkRecord>) -> Result<(LinkRecord, Change), ApiError>,
     ) -> Result<LinkRecord, ApiError> {
@@ -138,7 +141,7 @@ impl Links<'_> {
     /// Reads the list, runs `edit` on it, and adds the edited record to the change. Commits nothing.
     async fn prepare<T>(
         self,
-        app: &App,
+        app: &Library,
         caller: &Identity,
         edit: impl Fn(&mut Vec<LinkRecord>) -> Result<(T, Change), ApiError>,
     ) -> Result<(T, Option<Change>), ApiError> {
@@ -187,7 +190,7 @@ pub(crate) fn link_key(token: &str) -> RecordKey {
 }
 
 /// Checks the details of a link, and gives it a token.
-async fn new_link(app: &App, caller: &Identity, new: NewShareLink) -> Result<LinkRecord, ApiError> {
+async fn new_link(app: &Library, caller: &Identity, new: NewShareLink) -> Result<LinkRecord, ApiError> {
     let name = checked_name(new.name.as_deref().unwrap_or_default())?;
     check_end(new.expires_at, app.now())?;
     let password_hash = match new.password.as_deref().filter(|password| !password.is_empty()) {
@@ -231,7 +234,7 @@ fn check_end(expires_at: Option<Timestamp>, now: Timestamp) -> Result<(), ApiErr
 }
 
 /// Finds the video of a link that works. The caller checks the password.
-pub(crate) async fn open_video(app: &App, token: &str) -> Result<(VideoRecord, LinkRecord), ApiError> {
+pub(crate) async fn open_video(app: &Library, token: &str) -> Result<(VideoRecord, LinkRecord), ApiError> {
     let target = app.store.get::<LinkTarget>(&link_key(token)).await?.ok_or_else(no_link)?;
     let video = app.store.video(target.value.video_id).await?.ok_or_else(no_link)?.value;
     let link = find_live(&video.links, token, app.now())?;
@@ -248,7 +251,7 @@ pub(crate) async fn open_video(app: &App, token: &str) -> Result<(VideoRecord, L
 }
 
 /// Returns true if a link of the video, which has not ended, plays it now.
-async fn plays(app: &App, video: &VideoRecord, link: &LinkRecord) -> Result<bool, StoreError> {
+async fn plays(app: &Library, video: &VideoRecord, link: &LinkRecord) -> Result<bool, StoreError> {
     if video.deleted_at.is_some() || !audience::admits_guests(video, Within::default(), link.id, app.now()) {
         return Ok(false);
     }
@@ -261,7 +264,7 @@ async fn plays(app: &App, video: &VideoRecord, link: &LinkRecord) -> Result<bool
 
 /// Finds the collection of a link that works and is in `list`. The caller checks the password.
 pub(crate) async fn open_collection(
-    app: &App,
+    app: &Library,
     token: &str,
     list: fn(&CollectionRecord, Timestamp) -> &[LinkRecord],
 ) -> Result<(CollectionRecord, LinkRecord), ApiError> {
@@ -279,7 +282,7 @@ fn find_live(list: &[LinkRecord], token: &str, now: Timestamp) -> Result<LinkRec
 }
 
 /// The links of a former editor end in a later commit than their right, and a crash can come in between.
-async fn check_maker(app: &App, link: &LinkRecord, has_right: impl Fn(&Identity) -> bool) -> Result<(), ApiError> {
+async fn check_maker(app: &Library, link: &LinkRecord, has_right: impl Fn(&Identity) -> bool) -> Result<(), ApiError> {
     if app.accounts.is_unentitled(link, has_right).await? { Err(no_link()) } else { Ok(()) }
 }
 
@@ -290,7 +293,7 @@ fn no_link() -> ApiError {
 
 /// Checks the password, if the link needs one.
 pub(crate) async fn check_password(
-    app: &App,
+    app: &Library,
     client: ClientAddress,
     link: &LinkRecord,
     password: Option<&str>,

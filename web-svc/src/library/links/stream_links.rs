@@ -19,9 +19,9 @@ use triton_metadata::{
 use triton_records::{LinkRecord, LinkTarget, RecordKey, StreamLinkTarget, StreamRecord, VideoRecord};
 
 use super::{Links, check_maker, find_live, link_key, new_link, no_link, plays, remove_ended};
-use crate::{
-    app::App,
-    library::access::{Manage, Permit},
+use crate::library::{
+    Library,
+    access::{Manage, Permit},
 };
 
 /// A link that works.
@@ -34,7 +34,7 @@ pub(crate) struct OpenedLink {
 
 /// Creates a link. If a broadcast is running, the link covers it.
 pub(crate) async fn create(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     id: StreamId,
     new: NewStreamLink,
@@ -50,13 +50,13 @@ pub(crate) async fn create(
 }
 
 /// Ends a link with its copies. After a crash, another request finishes the work.
-pub(crate) async fn end(app: &App, caller: &Identity, id: StreamId, link: LinkId) -> Result<(), ApiError> {
+pub(crate) async fn end(app: &Library, caller: &Identity, id: StreamId, link: LinkId) -> Result<(), ApiError> {
     Links::Stream(id).set_ended(app, caller, link, true).await?;
     end_copies(app, &[link]).await
 }
 
 /// Finds the stream of a link that works. The caller checks the password.
-pub(crate) async fn open(app: &App, token: &str) -> Result<OpenedLink, ApiError> {
+pub(crate) async fn open(app: &Library, token: &str) -> Result<OpenedLink, ApiError> {
     let target = app.store.get::<StreamLinkTarget>(&target_key(token)).await?.ok_or_else(no_link)?;
     let stream = app.store.stream(target.value.stream_id).await?.ok_or_else(no_link)?.value;
     let link = find_live(&stream.links, token, app.now())?;
@@ -76,7 +76,7 @@ pub(crate) fn target_key(token: &str) -> RecordKey {
 
 /// Copies the links that cover a new broadcast. The caller adds both records to the change.
 pub(crate) async fn copy_to_new(
-    app: &App,
+    app: &Library,
     stream: &mut StreamRecord,
     video: &mut VideoRecord,
 ) -> Result<Change, ApiError> {
@@ -91,7 +91,7 @@ pub(crate) async fn copy_to_new(
 
 /// Copies a new link to the running broadcast, unless that video is for a former audience or belongs to somebody else.
 pub(super) async fn copy_to_running(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     stream: &mut StreamRecord,
     former: &[LinkId],
@@ -110,7 +110,7 @@ pub(super) async fn copy_to_running(
 }
 
 /// Ends the copies of links on all videos.
-pub(crate) async fn end_copies(app: &App, links: &[LinkId]) -> Result<(), ApiError> {
+pub(crate) async fn end_copies(app: &Library, links: &[LinkId]) -> Result<(), ApiError> {
     for id in app.store.videos_with_copies_of(links).await? {
         decide(&*app.journal, || async {
             let Some(before) = app.store.video(id).await? else { return Ok(((), None)) };
@@ -133,7 +133,7 @@ fn copy(link: &mut LinkRecord, video: &mut VideoRecord, change: Change) -> Resul
     Ok(change)
 }
 
-async fn shown_by(app: &App, link: &LinkRecord) -> Result<Option<(VideoRecord, LinkRecord)>, ApiError> {
+async fn shown_by(app: &Library, link: &LinkRecord) -> Result<Option<(VideoRecord, LinkRecord)>, ApiError> {
     let Some(id) = link.broadcast else { return Ok(None) };
     let Some(Stored { value: video, .. }) = app.store.video(id).await? else { return Ok(None) };
     let copy = video.links.iter().find(|copy| copy.id == link.id && copy.is_live(app.now()));

@@ -25,7 +25,7 @@ use super::{
     stored_segments::{SLICE_BYTES_MAX, count_segments, read_place},
     viewer_count::ViewerCount,
 };
-use crate::{app::App, base::lock};
+use crate::{base::lock, library::Library};
 
 /// A DASH manifest tells players the time, so it must not grow old while segments fail to arrive.
 const MANIFEST_AGE_MAX: Duration = Duration::from_secs(2);
@@ -101,7 +101,7 @@ impl Audience {
     }
 
     /// The DASH manifest and its tag. It is built once per segment, however many viewers ask.
-    pub(crate) async fn dash_manifest(&self, app: &App, broadcast: &BroadcastRecord) -> (Bytes, blake3::Hash) {
+    pub(crate) async fn dash_manifest(&self, app: &Library, broadcast: &BroadcastRecord) -> (Bytes, blake3::Hash) {
         let shown @ (edge, is_in_gap) = self.edge(app, broadcast).await;
         let mut state = self.state.lock().await;
         state.manifest.take_if(|known| known.shown != shown || known.built_at.elapsed() > MANIFEST_AGE_MAX);
@@ -117,7 +117,7 @@ impl Audience {
     /// Each form is built once per segment, however many viewers ask.
     pub(crate) async fn playlist(
         &self,
-        app: &App,
+        app: &Library,
         broadcast: &BroadcastRecord,
         kind: TrackKind,
         form: PlaylistForm,
@@ -136,13 +136,13 @@ impl Audience {
     }
 
     /// The number of segments that viewers can get.
-    pub(crate) async fn segments(&self, app: &App, broadcast: &BroadcastRecord) -> u32 {
+    pub(crate) async fn segments(&self, app: &Library, broadcast: &BroadcastRecord) -> u32 {
         let (edge, _) = self.edge(app, broadcast).await;
         edge.segments
     }
 
     /// A recent frame as a JPEG picture.
-    pub(crate) async fn poster(&self, app: &App, broadcast: &BroadcastRecord) -> Option<Bytes> {
+    pub(crate) async fn poster(&self, app: &Library, broadcast: &BroadcastRecord) -> Option<Bytes> {
         let mut known = self.poster.lock().await;
         if known.as_ref().is_none_or(|(made_at, _)| made_at.elapsed() > POSTER_AGE_MAX) {
             // A viewer who leaves must not allow the next one to start ffmpeg again.
@@ -153,7 +153,7 @@ impl Audience {
         known.as_ref()?.1.clone()
     }
 
-    async fn make_poster(&self, app: &App, broadcast: &BroadcastRecord) -> Option<Bytes> {
+    async fn make_poster(&self, app: &Library, broadcast: &BroadcastRecord) -> Option<Bytes> {
         let newest = self.segments(app, broadcast).await;
         let format = broadcast.format.as_ref()?;
         let size = format.rungs.first().map(|top| poster_size(top.width, top.height))?;
@@ -172,7 +172,7 @@ impl Audience {
     }
 
     /// The edge, and true if its last segment is a filler.
-    async fn edge(&self, app: &App, broadcast: &BroadcastRecord) -> (LiveEdge, bool) {
+    async fn edge(&self, app: &Library, broadcast: &BroadcastRecord) -> (LiveEdge, bool) {
         let reached = broadcast.reached().segments;
         let started_at = broadcast.started_at;
         if broadcast.is_over() {
@@ -189,7 +189,7 @@ impl Audience {
 }
 
 /// Without the storage, viewers get the segments that are known.
-async fn look(app: App, id: VideoId, last: Newest) -> Newest {
+async fn look(app: Library, id: VideoId, last: Newest) -> Newest {
     let broadcast = app.store.media_state(id).await.ok().and_then(|state| state.broadcast);
     let Some(broadcast) = broadcast.filter(|broadcast| !broadcast.is_over()) else { return last };
     let mut segments = last.segments.max(broadcast.reached().segments);
@@ -207,7 +207,7 @@ async fn look(app: App, id: VideoId, last: Newest) -> Newest {
 }
 
 /// Otherwise, a crowd would wait for the first read, and each of its requests would pass the router.
-async fn prefetch(app: &App, id: VideoId, broadcast: &BroadcastRecord, number: u32) {
+async fn prefetch(app: &Library, id: VideoId, broadcast: &BroadcastRecord, number: u32) {
     if app.audiences.of(id).await.viewers().total() < PREFETCH_VIEWERS_MIN {
         return;
     }

@@ -10,13 +10,13 @@ use triton_media::{
 use triton_records::{BroadcastRecord, Version};
 use triton_ring::{Ring, RingError};
 
-use crate::app::App;
+use crate::library::Library;
 
 /// No sender can make a larger slice.
 pub(crate) const SLICE_BYTES_MAX: u64 = 8 << 20;
 
 /// Like [`Version::original_ms`], but also for a running broadcast. Only the storage knows its fillers.
-pub(crate) async fn original_ms(app: &App, id: VideoId, version: Version<'_>, time_ms: u64) -> u64 {
+pub(crate) async fn original_ms(app: &Library, id: VideoId, version: Version<'_>, time_ms: u64) -> u64 {
     if let Some(broadcast @ BroadcastRecord { format: Some(format), .. }) = version.unmeasured_broadcast()
         && let Ok(place) = read_place(app, id, broadcast, format.segment_at(time_ms)).await
     {
@@ -26,7 +26,7 @@ pub(crate) async fn original_ms(app: &App, id: VideoId, version: Version<'_>, ti
 }
 
 pub(crate) async fn read_place(
-    app: &App,
+    app: &Library,
     id: VideoId,
     broadcast: &BroadcastRecord,
     number: u32,
@@ -36,7 +36,7 @@ pub(crate) async fn read_place(
 
 /// Reads through the cache, because viewers want the same segments.
 pub(crate) async fn read_segment(
-    app: &App,
+    app: &Library,
     id: VideoId,
     broadcast: &BroadcastRecord,
     rendition: &RenditionName,

@@ -15,7 +15,7 @@ use triton_metadata::{
 };
 use triton_records::{JobKind, JobRecord, RecordKey, VideoRecord};
 
-use crate::{app::App, library::videos::find};
+use crate::library::{Library, videos::find};
 
 /// The longest wait of a request. Some players skip a segment after an error, so it is generous.
 pub(crate) const WAIT_MAX: Duration = Duration::from_secs(120);
@@ -46,7 +46,7 @@ enum Found {
 ///
 /// # Cancel safety
 /// A job that has been ordered stays.
-pub(crate) async fn rendition_with(app: &App, wanted: Wanted) -> Result<RenditionName, ApiError> {
+pub(crate) async fn rendition_with(app: &Library, wanted: Wanted) -> Result<RenditionName, ApiError> {
     let mut changes = app.store.subscribe();
     let is_of_video = |key: &RecordKey| {
         matches!(key.kind(), RecordKind::Job | RecordKind::Video) && key.video_id() == Some(wanted.id)
@@ -75,7 +75,7 @@ fn not_encoded() -> ApiError {
 }
 
 /// Like [`rendition_with`], but without waiting.
-async fn look(app: &App, wanted: Wanted, has_had_job: bool) -> Result<Found, ApiError> {
+async fn look(app: &Library, wanted: Wanted, has_had_job: bool) -> Result<Found, ApiError> {
     let Wanted { id, generation, track, number } = wanted;
     let video = find(app, id).await?;
     let is_open = video.value.early_generation() == Some(generation);
@@ -99,7 +99,7 @@ async fn look(app: &App, wanted: Wanted, has_had_job: bool) -> Result<Found, Api
     }
 }
 
-async fn has_final_audio(app: &App, video: &VideoRecord, wanted: Wanted) -> Result<bool, ApiError> {
+async fn has_final_audio(app: &Library, video: &VideoRecord, wanted: Wanted) -> Result<bool, ApiError> {
     let EarlyTrack::Audio(position) = wanted.track else { return Ok(false) };
     if video.publication(wanted.generation).is_some() {
         return Ok(true);
@@ -112,7 +112,7 @@ async fn has_final_audio(app: &App, video: &VideoRecord, wanted: Wanted) -> Resu
 /// Commits the job for a piece that begins with the segment. `near` are the jobs around it, and `video` is the revision of the
 /// video, which still accepts such jobs.
 async fn order(
-    app: &App,
+    app: &Library,
     wanted: Wanted,
     video: Revision,
     near: &[JobRecord],
@@ -146,6 +146,6 @@ async fn order(
 }
 
 /// The most unfinished jobs of one track: one more than all workers have slots.
-fn open_jobs_max(app: &App) -> u64 {
+fn open_jobs_max(app: &Library) -> u64 {
     app.membership.processes().iter().map(|process| u64::from(process.slots)).sum::<u64>() + 1
 }

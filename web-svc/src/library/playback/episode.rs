@@ -5,7 +5,7 @@ use triton_http::ApiError;
 use triton_records::{Download, Published, VideoRecord};
 
 use super::download_file::DownloadFile;
-use crate::app::App;
+use crate::library::Library;
 
 /// The extensions and media types of the originals that apps get unchanged. Their renditions would turn them into videos.
 const AUDIO_FORMATS: [(&str, &str); 2] = [("mp3", "audio/mpeg"), ("m4a", "audio/x-m4a")];
@@ -42,7 +42,7 @@ impl Episode {
     }
 
     /// The file. The first call for a video can take seconds.
-    pub(crate) async fn open(self, app: &App, video: &VideoRecord) -> Result<DownloadFile, ApiError> {
+    pub(crate) async fn open(self, app: &Library, video: &VideoRecord) -> Result<DownloadFile, ApiError> {
         match self.source {
             Source::Download(file) => Ok(file),
             Source::Renditions(generation) => {

@@ -6,7 +6,7 @@ use triton_media::{AudioRendition, AudioTrack, EarlyTrack, Growth, Plan, Present
 use triton_metadata::store::StoreError;
 use triton_records::{Encoding, JobKind, JobRecord, Published, cut_chapters};
 
-use crate::app::App;
+use crate::library::Library;
 
 /// The file name of the poster.
 pub(crate) const POSTER: &str = "poster.jpg";
@@ -32,7 +32,7 @@ pub(crate) struct EarlyPresentations {
 
 impl GenerationOutput {
     /// Reads a generation from the store; `None` if it does not exist or was deleted.
-    pub(crate) async fn of(app: &App, id: VideoId, generation: Generation) -> Result<Option<Self>, StoreError> {
+    pub(crate) async fn of(app: &Library, id: VideoId, generation: Generation) -> Result<Option<Self>, StoreError> {
         let Some(plan) = app.store.plan(id, generation).await? else { return Ok(None) };
         let jobs = app.store.jobs_of(id, generation).await?;
         let jobs = jobs.into_iter().map(|(_, job)| job.value).collect();

@@ -10,7 +10,7 @@ use triton_media::{Growth, Presentation};
 use triton_metadata::store::StoreError;
 
 use super::generation_output::{EarlyPresentations, GenerationOutput};
-use crate::app::App;
+use crate::library::Library;
 
 /// The maximum age of a description. Players reload after twice this time.
 const AGE_MAX: Duration = Duration::from_secs(1);
@@ -28,7 +28,7 @@ pub(crate) struct Growing {
 
 /// Cached descriptions of growing videos. Cloning is cheap.
 #[derive(Clone)]
-pub struct GrowingVideos {
+pub(crate) struct GrowingVideos {
     cache: Cache<(VideoId, Generation), Option<Arc<Growing>>>,
 }
 
@@ -43,7 +43,7 @@ impl GrowingVideos {
     /// exists.
     pub(crate) async fn describe(
         &self,
-        app: &App,
+        app: &Library,
         id: VideoId,
         generation: Generation,
         since: Timestamp,

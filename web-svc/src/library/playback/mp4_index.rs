@@ -20,7 +20,7 @@ use triton_records::VideoRecord;
 use triton_ring::{Ring, RingError};
 
 use super::presentation;
-use crate::app::App;
+use crate::library::Library;
 
 /// An hour of video needs about 2 MB.
 const CACHE_BYTES_MAX: u64 = 64 << 20;
@@ -74,7 +74,12 @@ impl Default for Mp4Indexes {
 
 impl Mp4Indexes {
     /// The index of a generation that has been published completely.
-    pub(crate) async fn of(&self, app: &App, id: VideoId, generation: Generation) -> Result<Arc<Mp4Index>, ApiError> {
+    pub(crate) async fn of(
+        &self,
+        app: &Library,
+        id: VideoId,
+        generation: Generation,
+    ) -> Result<Arc<Mp4Index>, ApiError> {
         let load = Box::pin(async {
             let Ok(Ok(_permit)) = timeout(WAIT_MAX, self.builds.acquire()).await else { return Err(IndexError::Busy) };
             let presentation = presentation::complete(&app.store, id, generation).await?;

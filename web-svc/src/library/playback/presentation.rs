@@ -12,7 +12,7 @@ use triton_records::{Published, StoredRendition, VideoRecord};
 use triton_ring::RingError;
 
 use super::early_segments::WAIT_MAX;
-use crate::{app::App, library::videos::find};
+use crate::library::{Library, videos::find};
 
 /// The largest segment of audio that is read.
 const AUDIO_SEGMENT_BYTES_MAX: u64 = 8 << 20;
@@ -32,7 +32,7 @@ pub(crate) enum WhileEarly {
 
 /// The presentation of the published generation, without captions. `None` if the generation was deleted just now.
 pub(crate) async fn read(
-    app: &App,
+    app: &Library,
     id: VideoId,
     published: &Published,
     choice: WhileEarly,
@@ -52,7 +52,7 @@ pub(crate) async fn read(
 
 /// Waits until a final rendition of a video with early ones has begun, for programs that ask for it as soon as the video is
 /// playable. Returns false if there was nothing to wait for.
-pub(crate) async fn wait_for_beginning(app: &App, id: VideoId, rendition: &str) -> Result<bool, ApiError> {
+pub(crate) async fn wait_for_beginning(app: &Library, id: VideoId, rendition: &str) -> Result<bool, ApiError> {
     let is_missing = async || {
         let published = find(app, id).await?.value.published.clone();
         let is_listed = |one: &Published| one.renditions.iter().any(|listed| listed.name == rendition);
@@ -84,7 +84,7 @@ pub(crate) async fn complete(store: &Store, id: VideoId, generation: Generation)
 /// The init segment and the segments that contain a part of the main audio, and the place of that part in them. `None` if the
 /// audio has ended before it.
 pub(crate) async fn read_audio(
-    app: &App,
+    app: &Library,
     id: VideoId,
     generation: Generation,
     presentation: &Presentation,

@@ -24,7 +24,7 @@ use triton_metadata::store::{
 };
 use triton_records::RecordKey;
 
-use crate::{app::App, library::videos::captions::STORED_BYTES_MAX};
+use crate::library::{Library, videos::captions::STORED_BYTES_MAX};
 
 /// The pause after a change, so that several changes cause only one search for new captions.
 const CHANGE_PAUSE: Duration = Duration::from_millis(250);
@@ -39,7 +39,7 @@ const UNINDEXED: &str = "triton_captions_unindexed";
 
 /// Adds new captions to the index, the latest ones first, and removes old ones.
 pub(crate) struct CaptionIndexer {
-    app: App,
+    app: Library,
     changes: Receiver<Changed>,
     /// The position in the list of captions. Later ones are done.
     position: i64,
@@ -63,7 +63,7 @@ impl Unreadable {
 }
 
 impl CaptionIndexer {
-    pub(crate) fn new(app: App) -> Self {
+    pub(crate) fn new(app: Library) -> Self {
         let changes = app.store.subscribe();
         Self { app, changes, position: i64::MAX, is_behind: true, unreadable: Unreadable::default() }
     }
@@ -139,7 +139,7 @@ impl BackgroundWork for CaptionIndexer {
 }
 
 /// Reads a caption file and prepares its text. `None` if it cannot be read now.
-async fn read(app: &App, missing: MissingCaption) -> Option<CaptionText> {
+async fn read(app: &Library, missing: MissingCaption) -> Option<CaptionText> {
     let blob = &missing.blob;
     let text = match app.ring.read_all(blob, STORED_BYTES_MAX).await {
         Ok(text) => text,

@@ -21,16 +21,16 @@ use triton_records::VideoRecord;
 use utoipa_axum::router::OpenApiRouter;
 
 use crate::{
-    app::App,
     base::http::cursors::{cursor, fields, invalid_cursor},
     library::{
+        Library,
         access::{AuthorizedCollection, Watch, view_through, visible_video},
         collections::entries,
         videos::{routes::video_list::page_limit, slides::picture_url},
     },
 };
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Library> {
     OpenApiRouter::new().routes(routes!(search))
 }
 
@@ -46,7 +46,7 @@ const SENTENCES_DEFAULT: u32 = 3;
     )
 )]
 async fn search(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     Query(query): Query<SearchQuery>,
 ) -> Result<Json<Page<FoundVideo>>, ApiError> {
@@ -81,7 +81,7 @@ async fn search(
 
 /// Answers a search with `match=best`.
 async fn ranked(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     query: SearchQuery,
     limit: usize,
@@ -126,7 +126,7 @@ async fn ranked(
 }
 
 /// The videos to search: those that the caller finds in a collection, or else everywhere.
-async fn viewer(app: &App, caller: &Identity, collection: Option<CollectionId>) -> Result<ListViewer, ApiError> {
+async fn viewer(app: &Library, caller: &Identity, collection: Option<CollectionId>) -> Result<ListViewer, ApiError> {
     let Some(id) = collection else { return Ok(list_viewer(caller, true)) };
     let collection = AuthorizedCollection::<Watch>::of(app, caller.clone(), id).await?.collection;
     let videos = entries::listed(app, caller, &collection, EntryListing::default()).await?;
@@ -135,7 +135,7 @@ async fn viewer(app: &App, caller: &Identity, collection: Option<CollectionId>) 
 
 /// The videos that match with their matching sentences, and the cursor of the next page.
 async fn page(
-    app: &App,
+    app: &Library,
     viewer: ListViewer,
     words: &str,
     after: Option<FoundPlace>,
@@ -156,7 +156,7 @@ async fn page(
 /// The matching sentences of one video, if there are any and the caller may watch it. People with its address can
 /// search an unlisted video.
 async fn in_video(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     words: &str,
     id: VideoId,

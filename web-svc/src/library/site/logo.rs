@@ -15,7 +15,7 @@ use triton_metadata::{
 use triton_records::RecordKey;
 
 use super::{Changed, settings_record::SettingsRecord, update};
-use crate::app::App;
+use crate::library::Library;
 
 /// The longest time for making a logo, including the wait for other pictures.
 const TIME_MAX: Duration = Duration::from_secs(45);
@@ -46,7 +46,7 @@ pub(crate) fn version_of(logo: &Logo) -> String {
 }
 
 /// Encodes an uploaded picture again, and makes it the logo.
-pub(crate) async fn replace(app: &App, picture: &[u8]) -> Result<Changed, ApiError> {
+pub(crate) async fn replace(app: &Library, picture: &[u8]) -> Result<Changed, ApiError> {
     let made = timeout(TIME_MAX, app.pipeline.logo_of_picture(picture, &app.work_dir, &app.requests_ended)).await;
     let logo = made.map_err(|_| busy())?.map_err(|error| match error {
         PipelineError::Source(_) => refusal(picture),
@@ -58,7 +58,7 @@ pub(crate) async fn replace(app: &App, picture: &[u8]) -> Result<Changed, ApiErr
 }
 
 /// Shows the built-in logo again.
-pub(crate) async fn remove(app: &App) -> Result<Changed, ApiError> {
+pub(crate) async fn remove(app: &Library) -> Result<Changed, ApiError> {
     update(app, with_logo(None), || Ok(Change::new().delete(RecordKey::site_logo(), Expect::Anything))).await
 }
 

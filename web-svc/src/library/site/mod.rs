@@ -23,7 +23,10 @@ use triton_metadata::{
 use triton_records::RecordKey;
 
 use self::settings_record::{InvalidSetting, SettingsRecord};
-use crate::app::App;
+use crate::library::Library;
+
+/// Returns the file of the web page that has this path.
+pub type PageFiles = fn(&str) -> Option<rust_embed::EmbeddedFile>;
 
 /// The settings after a change.
 pub(crate) struct Changed {
@@ -43,7 +46,7 @@ pub(crate) async fn default_visibility(store: &Store) -> Result<Visibility, Stor
 }
 
 /// Changes all settings that the patch names, or none of them.
-pub(crate) async fn edit(app: &App, patch: &SitePatch) -> Result<Changed, ApiError> {
+pub(crate) async fn edit(app: &Library, patch: &SitePatch) -> Result<Changed, ApiError> {
     if patch.default_visibility.flatten().is_some_and(|visibility| visibility != Visibility::Public) {
         app.membership.require(Feature::DefaultAudience)?;
     }
@@ -56,7 +59,7 @@ pub(crate) async fn edit(app: &App, patch: &SitePatch) -> Result<Changed, ApiErr
 
 /// Rewrites the record of the settings, and commits `others` with it.
 async fn update(
-    app: &App,
+    app: &Library,
     apply: impl Fn(&mut SettingsRecord) -> Result<(), ApiError>,
     others: impl Fn() -> Result<Change, ApiError>,
 ) -> Result<Changed, ApiError> {

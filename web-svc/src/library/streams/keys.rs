@@ -5,12 +5,12 @@ use triton_api::{StreamId, rest::stream::StreamKey};
 use triton_metadata::store::{StoreError, Stored};
 use triton_records::StreamRecord;
 
-use crate::{app::App, library::access::stream_access::find_stream};
+use crate::library::{Library, access::stream_access::find_stream};
 
 const ID_BYTES: usize = 16;
 
 /// Finds the stream of a key. The comparison takes constant time.
-pub(crate) async fn of_key(app: &App, key: &str) -> Result<Option<Stored<StreamRecord>>, StoreError> {
+pub(crate) async fn of_key(app: &Library, key: &str) -> Result<Option<Stored<StreamRecord>>, StoreError> {
     let Some(id) = id_in(key) else { return Ok(None) };
     Ok(find_stream(app, id).await?.filter(|stream| is_key_of(key, &stream.value)))
 }

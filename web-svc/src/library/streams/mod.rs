@@ -23,13 +23,11 @@ use triton_records::{People, RecordKey, StreamRecord, Title, VideoRecord};
 
 pub(crate) use self::keys::of_key;
 pub(crate) use crate::library::access::stream_access::find_managed;
-use crate::{
-    app::App,
-    library::{
-        access::{find_collection, no_collection, require_on_collection},
-        collections::{entries, people},
-        links::stream_links,
-    },
+use crate::library::{
+    Library,
+    access::{find_collection, no_collection, require_on_collection},
+    collections::{entries, people},
+    links::stream_links,
 };
 
 /// The place to which encoders send.
@@ -43,7 +41,7 @@ pub struct Ports {
 
 /// Creates a stream that belongs to the caller, who must be allowed to upload.
 pub(crate) async fn create(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     new: NewStream,
 ) -> Result<(StreamRecord, StreamKey), ApiError> {
@@ -62,7 +60,7 @@ pub(crate) async fn create(
 }
 
 pub(crate) async fn edit(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     id: StreamId,
     patch: &StreamPatch,
@@ -83,7 +81,7 @@ pub(crate) async fn edit(
 
 /// Replaces the key. Nobody could send with the key of a deleted person, so the caller takes over such a stream.
 pub(crate) async fn replace_key(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     id: StreamId,
 ) -> Result<(StreamRecord, StreamKey), ApiError> {
@@ -105,7 +103,7 @@ pub(crate) async fn replace_key(
 }
 
 /// Lets encoders in at once, also one that was stopped and is still retrying.
-pub(crate) async fn reopen(app: &App, caller: &Identity, id: StreamId) -> Result<StreamRecord, ApiError> {
+pub(crate) async fn reopen(app: &Library, caller: &Identity, id: StreamId) -> Result<StreamRecord, ApiError> {
     decide(&*app.journal, || async {
         let Stored { value: mut stream, revision } = find_managed(app, caller, id).await?;
         stream.reopen();
@@ -116,7 +114,7 @@ pub(crate) async fn reopen(app: &App, caller: &Identity, id: StreamId) -> Result
 }
 
 /// Deletes a stream and ends its links. Its videos stay.
-pub(crate) async fn delete(app: &App, caller: &Identity, id: StreamId) -> Result<(), ApiError> {
+pub(crate) async fn delete(app: &Library, caller: &Identity, id: StreamId) -> Result<(), ApiError> {
     let links: Vec<LinkId> = decide(&*app.journal, || async {
         let Stored { value: stream, revision } = find_managed(app, caller, id).await?;
         let change = Change::new().delete(RecordKey::stream(id), Expect::At(revision));
@@ -131,7 +129,7 @@ pub(crate) async fn delete(app: &App, caller: &Identity, id: StreamId) -> Result
 
 /// Makes a new video the broadcast of a stream. The caller adds the video to the change, and commits it.
 pub(crate) async fn begin_broadcast(
-    app: &App,
+    app: &Library,
     stream: &Stored<StreamRecord>,
     video: &mut VideoRecord,
     is_over_http: bool,
@@ -151,7 +149,7 @@ pub(crate) async fn begin_broadcast(
 }
 
 /// Lets the guest links wait again after a broadcast without content. A false start must not use up an invitation.
-pub(crate) async fn undo_false_start(app: &App, id: StreamId, video: VideoId) -> Result<(), ApiError> {
+pub(crate) async fn undo_false_start(app: &Library, id: StreamId, video: VideoId) -> Result<(), ApiError> {
     rewrite(app, id, |stream| {
         for link in &mut stream.links {
             link.broadcast.take_if(|shown| *shown == video);
@@ -161,7 +159,7 @@ pub(crate) async fn undo_false_start(app: &App, id: StreamId, video: VideoId) ->
 }
 
 /// Gives the streams of a person to an heir. The former owner knows the keys, so they end.
-pub(crate) async fn hand_over(app: &App, caller: &Identity, leaver: UserId, heir: UserId) -> Result<(), ApiError> {
+pub(crate) async fn hand_over(app: &Library, caller: &Identity, leaver: UserId, heir: UserId) -> Result<(), ApiError> {
     for id in app.store.streams_owned_by(Some(leaver)).await? {
         rewrite(app, id, |stream| {
             if stream.access.owner == Some(leaver) {
@@ -177,7 +175,7 @@ pub(crate) async fn hand_over(app: &App, caller: &Identity, leaver: UserId, heir
 }
 
 /// Lets the streams of a deleted collection go on with their own audience, as its videos do.
-pub(crate) async fn leave_collection(app: &App, collection: CollectionId) -> Result<(), ApiError> {
+pub(crate) async fn leave_collection(app: &Library, collection: CollectionId) -> Result<(), ApiError> {
     for id in app.store.streams_into(collection).await? {
         rewrite(app, id, |stream| {
             if stream.collection == Some(collection) {
@@ -199,7 +197,7 @@ fn noted_audience(event: &'static str, stream: &StreamRecord) -> NotedChange {
 }
 
 /// Edits a stream, unless it has been deleted.
-pub(crate) async fn rewrite(app: &App, id: StreamId, edit: impl Fn(&mut StreamRecord)) -> Result<(), ApiError> {
+pub(crate) async fn rewrite(app: &Library, id: StreamId, edit: impl Fn(&mut StreamRecord)) -> Result<(), ApiError> {
     decide(&*app.journal, || async {
         let Some(Stored { mut value, revision }) = app.store.stream(id).await? else { return Ok(((), None)) };
         let before = value.clone();
@@ -211,7 +209,12 @@ pub(crate) async fn rewrite(app: &App, id: StreamId, edit: impl Fn(&mut StreamRe
 }
 
 /// Checks and applies a patch. Returns true if it changes the audience or the collection.
-async fn apply(app: &App, caller: &Identity, stream: &mut StreamRecord, patch: &StreamPatch) -> Result<bool, ApiError> {
+async fn apply(
+    app: &Library,
+    caller: &Identity,
+    stream: &mut StreamRecord,
+    patch: &StreamPatch,
+) -> Result<bool, ApiError> {
     if let Some(title) = &patch.title {
         stream.title = Title::parse(title).map_err(Refusal::invalid)?.into_string();
     }
@@ -238,7 +241,7 @@ async fn apply(app: &App, caller: &Identity, stream: &mut StreamRecord, patch: &
 
 /// Broadcasts are uploads of the owner, so the right of an administrator who edits the stream is not enough.
 pub(crate) async fn check_collection(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     owner: Option<UserId>,
     id: CollectionId,

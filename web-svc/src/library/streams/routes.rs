@@ -19,22 +19,20 @@ use triton_metadata::store::StoreError;
 use triton_records::{People, RecordKey, StreamRecord};
 use utoipa_axum::router::OpenApiRouter;
 
-use crate::{
-    app::App,
-    library::{
-        access::{
-            stream_access::{ManagedStream, find_visible},
-            visible_video,
-        },
-        collections::people,
-        streams,
+use crate::library::{
+    Library,
+    access::{
+        stream_access::{ManagedStream, find_visible},
+        visible_video,
     },
+    collections::people,
+    streams,
 };
 
 /// Streams per page.
 const PAGE: usize = 200;
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Library> {
     OpenApiRouter::new()
         .routes(routes!(list, create))
         .routes(routes!(show, edit, delete))
@@ -54,7 +52,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
     )
 )]
 async fn list(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     Query(query): Query<StreamQuery>,
     headers: HeaderMap,
@@ -102,7 +100,7 @@ async fn list(
     )
 )]
 async fn create(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     headers: HeaderMap,
     new: Result<Json<NewStream>, ApiError>,
@@ -125,7 +123,7 @@ async fn create(
     )
 )]
 async fn show(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     Path(id): Path<StreamId>,
     headers: HeaderMap,
@@ -149,7 +147,7 @@ async fn show(
     )
 )]
 async fn edit(
-    State(app): State<App>,
+    State(app): State<Library>,
     ManagedStream { stream, caller }: ManagedStream,
     headers: HeaderMap,
     Json(patch): Json<StreamPatch>,
@@ -170,7 +168,7 @@ async fn edit(
     )
 )]
 async fn replace_key(
-    State(app): State<App>,
+    State(app): State<Library>,
     ManagedStream { stream, caller }: ManagedStream,
     headers: HeaderMap,
 ) -> Result<(Extension<Unaudited>, Json<Stream>), ApiError> {
@@ -191,7 +189,7 @@ async fn replace_key(
     )
 )]
 async fn reopen(
-    State(app): State<App>,
+    State(app): State<Library>,
     ManagedStream { stream, caller }: ManagedStream,
     headers: HeaderMap,
 ) -> Result<Json<Stream>, ApiError> {
@@ -211,7 +209,7 @@ async fn reopen(
     )
 )]
 async fn delete(
-    State(app): State<App>,
+    State(app): State<Library>,
     ManagedStream { stream, caller }: ManagedStream,
 ) -> Result<(StatusCode, Extension<Unaudited>), ApiError> {
     streams::delete(&app, &caller, stream.id).await?;
@@ -220,7 +218,7 @@ async fn delete(
 
 /// Converts a stream to its API type for a caller who may see it. `key` is a key that they have just created.
 async fn view(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     headers: &HeaderMap,
     stream: &StreamRecord,
@@ -263,7 +261,7 @@ async fn view(
 }
 
 /// The host of the public URL, or the one that the client used.
-fn own_host(app: &App, headers: &HeaderMap) -> Option<String> {
+fn own_host(app: &Library, headers: &HeaderMap) -> Option<String> {
     let origin: Uri = own_origin(app.public_url.as_deref(), headers)?.parse().ok()?;
     origin.host().map(str::to_owned)
 }

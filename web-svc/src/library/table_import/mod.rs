@@ -24,17 +24,15 @@ use triton_metadata::{
 use triton_records::VideoRecord;
 
 use self::{known_rows::Known, named_collections::Titles, row_steps::Draft};
-use crate::{
-    app::App,
-    library::{
-        access::{Authorized, Own, Permit},
-        videos::duplicates,
-    },
+use crate::library::{
+    Library,
+    access::{Authorized, Own, Permit},
+    videos::duplicates,
 };
 
 /// One request.
 struct Import<'a> {
-    app: &'a App,
+    app: &'a Library,
     caller: &'a Identity,
     request: &'a TableImport,
     groups: KnownGroups,
@@ -42,7 +40,7 @@ struct Import<'a> {
 }
 
 /// Applies the rows in order. A refused row does not stop the others.
-async fn run(app: &App, caller: &Identity, request: &TableImport) -> Result<Vec<ImportedRow>, ApiError> {
+async fn run(app: &Library, caller: &Identity, request: &TableImport) -> Result<Vec<ImportedRow>, ApiError> {
     let groups = KnownGroups::of(&app.accounts).await?;
     let import = Import { app, caller, request, groups, titles: Titles::default() };
     let mut results = Vec::with_capacity(request.rows.len());

@@ -17,9 +17,9 @@ use triton_metadata::store::{StoreError, Stored};
 use triton_records::{LinkTarget, RecordKey};
 use utoipa_axum::router::OpenApiRouter;
 
-use crate::{app::App, library::site::routes::page::page};
+use crate::library::{Library, site::routes::page::page};
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Library> {
     OpenApiRouter::new().routes(routes!(import_rows)).route(route::OLD_ADDRESS, get(old_address))
 }
 
@@ -36,7 +36,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
     )
 )]
 async fn import_rows(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     request: Result<Json<TableImport>, ApiError>,
 ) -> Result<Response, ApiError> {
@@ -63,7 +63,7 @@ async fn import_rows(
 
 /// A hidden video gets the same page as an unknown id. That page offers to sign in.
 async fn old_address(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     old_id: Result<Path<String>, PathRejection>,
     uri: Uri,
@@ -81,7 +81,7 @@ async fn old_address(
 }
 
 /// Old ids are easy to guess, so they lead only to videos that the caller also finds in lists.
-async fn found_by(app: &App, caller: &Identity, old_id: &str) -> Result<Option<VideoId>, StoreError> {
+async fn found_by(app: &Library, caller: &Identity, old_id: &str) -> Result<Option<VideoId>, StoreError> {
     let Some(target) = app.store.get::<LinkTarget>(&RecordKey::old_id(old_id)).await? else { return Ok(None) };
     let Some(Stored { value: video, .. }) = app.store.video(target.value.video_id).await? else { return Ok(None) };
     let mut collections = app.store.collections_of(&video).await?;

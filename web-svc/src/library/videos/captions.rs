@@ -18,9 +18,9 @@ use super::{
     lifecycle::{self, complete_captions},
     store_blob,
 };
-use crate::{
-    app::App,
-    library::access::{Manage, Permit},
+use crate::library::{
+    Library,
+    access::{Manage, Permit},
 };
 
 /// The maximum size of stored captions. Uploads are smaller, but conversion can make them longer.
@@ -42,7 +42,7 @@ impl NewCaption {
     /// `check` gets the `ETag` of the captions that viewers see in this language.
     pub(crate) async fn save(
         &self,
-        app: &App,
+        app: &Library,
         permit: &Permit<Manage>,
         check: impl Fn(Option<String>) -> Result<(), ApiError>,
     ) -> Result<(bool, VideoRecord), ApiError> {
@@ -77,7 +77,7 @@ impl NewCaption {
 
     async fn add_moved(
         &self,
-        app: &App,
+        app: &Library,
         mut video: VideoRecord,
         record: &CaptionRecord,
     ) -> Result<VideoRecord, ApiError> {
@@ -103,7 +103,7 @@ impl NewCaption {
 /// Deletes uploaded or automatic captions, if `check` accepts their `ETag`. Embedded ones of the same language are offered
 /// again.
 pub(crate) async fn delete(
-    app: &App,
+    app: &Library,
     permit: &Permit<Manage>,
     language: &Language,
     check: impl Fn(Option<String>) -> Result<(), ApiError>,

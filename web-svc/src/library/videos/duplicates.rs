@@ -8,7 +8,7 @@ use triton_metadata::store::Stored;
 use triton_records::{PART_BYTES, VideoRecord};
 use triton_ring::RingError;
 
-use crate::app::App;
+use crate::library::Library;
 
 /// The number of videos of the same size that are compared. Cameras split long recordings into files of one size.
 const CANDIDATES_MAX: u32 = 500;
@@ -36,7 +36,7 @@ impl File<'_> {
 }
 
 /// The videos with this file that the caller finds in lists.
-pub(crate) async fn find(app: &App, caller: &Identity, file: File<'_>) -> Result<Vec<VideoId>, ApiError> {
+pub(crate) async fn find(app: &Library, caller: &Identity, file: File<'_>) -> Result<Vec<VideoId>, ApiError> {
     let mut found = Vec::new();
     for id in app.store.videos_of_size(file.len_bytes(), &list_viewer(caller, true), CANDIDATES_MAX).await? {
         let is_own = matches!(file, File::Stored(video) if video.id == id);
@@ -52,7 +52,7 @@ pub(crate) async fn find(app: &App, caller: &Identity, file: File<'_>) -> Result
 }
 
 /// The videos that the caller manages, and that have this file in the trash or as a former one.
-pub(crate) async fn find_removed(app: &App, caller: &Identity, file: File<'_>) -> Result<Vec<VideoId>, ApiError> {
+pub(crate) async fn find_removed(app: &Library, caller: &Identity, file: File<'_>) -> Result<Vec<VideoId>, ApiError> {
     let mut found = Vec::new();
     for id in app.store.videos_with_removed_file(file.len_bytes(), CANDIDATES_MAX).await? {
         let Some(Stored { value: video, .. }) = app.store.video(id).await? else { continue };
@@ -73,7 +73,7 @@ pub(crate) async fn find_removed(app: &App, caller: &Identity, file: File<'_>) -
 }
 
 /// The hash of all bytes of a video's present file. `None` if a part of it is lost.
-pub(crate) async fn content_hash(app: &App, video: &VideoRecord) -> Result<Option<BlobHash>, RingError> {
+pub(crate) async fn content_hash(app: &Library, video: &VideoRecord) -> Result<Option<BlobHash>, RingError> {
     let file_id = video.file_id();
     let hash_of = |part| async move { Ok(app.ring.head(&VideoRecord::original_part(file_id, part)).await?.hash) };
     let hashes = stream::iter(0..video.original.parts()).map(hash_of).buffered(REQUESTS_MAX);
@@ -85,7 +85,7 @@ pub(crate) async fn content_hash(app: &App, video: &VideoRecord) -> Result<Optio
 }
 
 /// An earlier video with the file of this upload. The upload is stored, so a failure must not make the client send it again.
-pub(crate) async fn of_upload(app: &App, caller: &Identity, upload: &VideoRecord) -> Option<VideoId> {
+pub(crate) async fn of_upload(app: &Library, caller: &Identity, upload: &VideoRecord) -> Option<VideoId> {
     match find(app, caller, File::Stored(upload)).await {
         Ok(mut ids) => ids.pop(),
         Err(error) => {
@@ -95,7 +95,7 @@ pub(crate) async fn of_upload(app: &App, caller: &Identity, upload: &VideoRecord
     }
 }
 
-async fn has_same_parts(app: &App, file_id: VideoId, file: File<'_>) -> Result<bool, ApiError> {
+async fn has_same_parts(app: &Library, file_id: VideoId, file: File<'_>) -> Result<bool, ApiError> {
     for (part, index) in (0..file.len_bytes().div_ceil(PART_BYTES)).zip(0..) {
         let wanted = match file {
             File::Stored(video) => app.ring.head(&VideoRecord::original_part(video.file_id(), part)).await?.hash,

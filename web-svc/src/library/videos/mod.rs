@@ -19,10 +19,10 @@ use triton_metadata::store::Stored;
 use triton_records::{BlobSet, VideoRecord};
 use triton_ring::RingError;
 
-use crate::app::App;
+use crate::library::Library;
 
 /// Finds a video in any state.
-pub(crate) async fn find(app: &App, id: VideoId) -> Result<Stored<VideoRecord>, ApiError> {
+pub(crate) async fn find(app: &Library, id: VideoId) -> Result<Stored<VideoRecord>, ApiError> {
     app.store.video(id).await?.ok_or_else(|| not_found(id))
 }
 
@@ -33,7 +33,7 @@ pub(crate) fn not_found(id: VideoId) -> ApiError {
 
 /// Finds a video whose record may be changed. The upload of a form ends by writing its own details into the record,
 /// which would replace earlier changes.
-pub(crate) async fn find_changeable(app: &App, id: VideoId) -> Result<Stored<VideoRecord>, ApiError> {
+pub(crate) async fn find_changeable(app: &Library, id: VideoId) -> Result<Stored<VideoRecord>, ApiError> {
     let video = find(app, id).await?;
     // Only the upload of a form has a receiving process.
     if video.value.receiving_process.is_some() {
@@ -52,7 +52,7 @@ pub(crate) fn over_quota(bytes_left: u64) -> Refusal {
 }
 
 /// Stores captions, slides, a poster or a note before a record refers to it. After a crash, the search for orphans finds the blob.
-pub(crate) async fn store_blob(app: &App, id: VideoId, set: BlobSet, content: Bytes) -> Result<(), RingError> {
+pub(crate) async fn store_blob(app: &Library, id: VideoId, set: BlobSet, content: Bytes) -> Result<(), RingError> {
     let key = set.key(id).expect("new names consist of language tags, numbers and ids, which fit the grammar of keys");
     app.ring.put(&key, content).await.map(drop)
 }

@@ -14,14 +14,12 @@ use triton_metadata::store::Stored;
 use triton_records::{BlobSet, Event, Published, Version, VideoRecord};
 
 use super::{find, lifecycle, store_blob};
-use crate::{
-    app::App,
-    library::{
-        access::{Manage, Permit},
-        playback::{
-            early_segments::{Wanted, rendition_with},
-            presentation::{self, WhileEarly},
-        },
+use crate::library::{
+    Library,
+    access::{Manage, Permit},
+    playback::{
+        early_segments::{Wanted, rendition_with},
+        presentation::{self, WhileEarly},
     },
 };
 
@@ -45,7 +43,7 @@ pub(crate) fn check_playable(video: &VideoRecord) -> Result<&Published, ApiError
 
 /// Replaces the poster of a video.
 pub(crate) async fn choose(
-    app: &App,
+    app: &Library,
     permit: &Permit<Manage>,
     choice: Choice,
     generation: Option<Generation>,
@@ -80,7 +78,7 @@ fn playing_ms(version: Version<'_>, time_ms: u64) -> Result<u64, ApiError> {
     version.playing_ms(time_ms).ok_or_else(|| ApiError::new(ProblemType::Conflict, detail))
 }
 
-async fn make(app: &App, id: VideoId, published: &Published, choice: Choice) -> Result<Bytes, ApiError> {
+async fn make(app: &Library, id: VideoId, published: &Published, choice: Choice) -> Result<Bytes, ApiError> {
     // Link previews name this size.
     let size = poster_size(published.width, published.height);
     let poster = match choice {
@@ -105,7 +103,7 @@ async fn make(app: &App, id: VideoId, published: &Published, choice: Choice) -> 
 
 /// Prefers the ladder, which has the better picture. Beyond its end, this waits for the early segment like a player.
 async fn find_frame(
-    app: &App,
+    app: &Library,
     id: VideoId,
     published: &Published,
     time_ms: u64,
@@ -123,7 +121,7 @@ async fn find_frame(
     Err(not_ready())
 }
 
-async fn read(app: &App, key: Option<BlobKey>) -> Result<Bytes, ApiError> {
+async fn read(app: &Library, key: Option<BlobKey>) -> Result<Bytes, ApiError> {
     Ok(app.ring.read_all(&key.ok_or_else(not_ready)?, SEGMENT_BYTES_MAX).await?)
 }
 

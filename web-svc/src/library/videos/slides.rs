@@ -18,13 +18,13 @@ use triton_metadata::store::Stored;
 use triton_records::{BlobSet, Event, JobKind, SlidesRecord, VideoRecord};
 
 use super::{find, lifecycle};
-use crate::{
-    app::App,
-    library::access::{Manage, Permit, Playable, Watching},
+use crate::library::{
+    Library,
+    access::{Manage, Permit, Playable, Watching},
 };
 
 /// Queues the first reading of a video that has just been encoded.
-pub(crate) fn queue(app: &App, video: &mut VideoRecord, plan: &Plan) -> Result<(), Refusal> {
+pub(crate) fn queue(app: &Library, video: &mut VideoRecord, plan: &Plan) -> Result<(), Refusal> {
     if video.slides.is_none() && !plan.info.video.is_waveform && check_possible(app).is_ok() {
         video.apply(Event::SlidesQueued { is_requested: false }, app.now())?;
     }
@@ -32,7 +32,7 @@ pub(crate) fn queue(app: &App, video: &mut VideoRecord, plan: &Plan) -> Result<(
 }
 
 /// Drops the slides, and reads them again. If the video is not ready, this begins when it is.
-pub(crate) async fn start(app: &App, permit: &Permit<Manage>) -> Result<(), ApiError> {
+pub(crate) async fn start(app: &Library, permit: &Permit<Manage>) -> Result<(), ApiError> {
     check_possible(app)?;
     let edited = lifecycle::edit(app, permit.id(), async |Stored { mut value, .. }| {
         value.apply(Event::SlidesQueued { is_requested: true }, app.now())?;
@@ -45,7 +45,7 @@ pub(crate) async fn start(app: &App, permit: &Permit<Manage>) -> Result<(), ApiE
     edited.await.map(drop)
 }
 
-fn check_possible(app: &App) -> Result<(), ApiError> {
+fn check_possible(app: &Library) -> Result<(), ApiError> {
     app.membership.require(Feature::Slides)?;
     let detail = match app.membership.slide_support() {
         SlideSupport::On => return Ok(()),
@@ -56,7 +56,7 @@ fn check_possible(app: &App) -> Result<(), ApiError> {
 }
 
 /// The slides that viewers get.
-pub(crate) async fn list(app: &App, Watching { video, media_prefix }: &Watching) -> Result<Slides, ApiError> {
+pub(crate) async fn list(app: &Library, Watching { video, media_prefix }: &Watching) -> Result<Slides, ApiError> {
     let read_ms = read_ms(app, video).await?;
     // The last job may have ended just now.
     let video = find(app, video.id).await?.value;
@@ -85,7 +85,7 @@ pub(crate) async fn list(app: &App, Watching { video, media_prefix }: &Watching)
 }
 
 /// The time up to which the video has been read. `None` if the reading has ended.
-async fn read_ms(app: &App, video: &VideoRecord) -> Result<Option<u64>, ApiError> {
+async fn read_ms(app: &Library, video: &VideoRecord) -> Result<Option<u64>, ApiError> {
     match &video.slides {
         Some(slides) if slides.is_complete => Ok(None),
         Some(_) if video.state == VideoState::Ready => {
@@ -100,7 +100,7 @@ async fn read_ms(app: &App, video: &VideoRecord) -> Result<Option<u64>, ApiError
 }
 
 /// The JPEG with this name, if viewers get it.
-pub(crate) async fn picture(app: &App, playable: &Playable, file: &str) -> Result<Bytes, ApiError> {
+pub(crate) async fn picture(app: &Library, playable: &Playable, file: &str) -> Result<Bytes, ApiError> {
     let video = find(app, playable.id()).await?.value;
     let slide = shown(app, &video).await?.into_iter().find(|slide| file_name(&video, slide.start_ms) == file);
     let (slide, deck) = slide.zip(video.shown_slides()).ok_or_else(no_slide)?;
@@ -124,12 +124,12 @@ fn file_name(video: &VideoRecord, start_ms: u64) -> String {
     format!("{}-{start_ms}.jpg", video.slides.as_ref().map_or(video.generation, |slides| slides.generation))
 }
 
-async fn shown(app: &App, video: &VideoRecord) -> Result<Vec<StoredSlide>, ApiError> {
+async fn shown(app: &Library, video: &VideoRecord) -> Result<Vec<StoredSlide>, ApiError> {
     let Some(deck) = video.shown_slides().filter(|_| video.deleted_at.is_none()) else { return Ok(Vec::new()) };
     Ok(stored_slides(&read(app, video, &deck.text()).await?))
 }
 
-async fn read(app: &App, video: &VideoRecord, set: &BlobSet) -> Result<Bytes, ApiError> {
+async fn read(app: &Library, video: &VideoRecord, set: &BlobSet) -> Result<Bytes, ApiError> {
     let key = set.key(video.id).ok_or_else(no_slide)?;
     match app.hot_cache.get(&key).await? {
         Some(blob) => Ok(blob.content),

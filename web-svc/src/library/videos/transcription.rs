@@ -13,13 +13,13 @@ use triton_metadata::store::Stored;
 use triton_records::{CaptionRecord, Event, Occasion, TranscriptionRecord, VideoRecord};
 
 use super::lifecycle;
-use crate::{
-    app::App,
-    library::access::{Manage, Permit},
+use crate::library::{
+    Library,
+    access::{Manage, Permit},
 };
 
 /// Queues the transcription of a new upload. It begins when the video is ready, unless it has captions by then.
-pub(crate) fn queue_for_upload(app: &App, video: &mut VideoRecord, may_have_sound: bool) -> Result<(), Refusal> {
+pub(crate) fn queue_for_upload(app: &Library, video: &mut VideoRecord, may_have_sound: bool) -> Result<(), Refusal> {
     let is_possible = app.membership.has_speech() && app.membership.require(Feature::Transcription).is_ok();
     if is_possible && may_have_sound && video.captions.iter().all(CaptionRecord::is_description) {
         video.apply(Event::TranscriptionRequested(Occasion::Upload, None), app.now())?;
@@ -29,7 +29,7 @@ pub(crate) fn queue_for_upload(app: &App, video: &mut VideoRecord, may_have_soun
 
 /// Starts a transcription, and ends an earlier one. If the video is not ready, it begins when it is.
 pub(crate) async fn start(
-    app: &App,
+    app: &Library,
     permit: &Permit<Manage>,
     request: NewTranscription,
 ) -> Result<Transcription, ApiError> {
@@ -53,7 +53,7 @@ fn spoken_language(tag: &str) -> Result<Language, ApiError> {
     })
 }
 
-async fn check(app: &App, video: &VideoRecord, language: Option<&Language>) -> Result<(), ApiError> {
+async fn check(app: &Library, video: &VideoRecord, language: Option<&Language>) -> Result<(), ApiError> {
     app.membership.require(Feature::Transcription)?;
     let is_silent = if video.state == VideoState::Ready {
         !video.has_sound()

@@ -12,10 +12,14 @@ use triton_http::{ApiError, PublicUrl};
 use triton_metadata::store::NoticeWindow;
 
 use super::layout::{Block, Mail};
-use crate::{app::App, base::catalogue::Catalogue, library::links::hand_ins, messages::notices::reading};
+use crate::{
+    base::catalogue::Catalogue,
+    library::links::hand_ins,
+    messages::{Messages, notices::reading},
+};
 
 pub(super) struct Writer<'a> {
-    pub(super) app: &'a App,
+    pub(super) app: &'a Messages,
     pub(super) url: &'a PublicUrl,
     pub(super) site: &'a str,
 }

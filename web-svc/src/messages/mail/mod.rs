@@ -28,16 +28,16 @@ use self::{
     trouble::Trouble,
 };
 use crate::{
-    app::App,
     base::events::attempt::{Attempt, Outcome},
     library::site,
+    messages::Messages,
 };
 
 /// The time limit for one mail, from connecting to the server's acceptance.
 const SEND_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Returns true if notices can be queued as mails.
-pub(crate) fn sends_notices(app: &App) -> bool {
+pub(crate) fn sends_notices(app: &Messages) -> bool {
     app.accounts.sends_mail() && app.membership.require(Feature::Outbox).is_ok()
 }
 
@@ -45,7 +45,7 @@ pub(crate) fn notices_letter(person: UserId, window: &NoticeWindow, now: Timesta
     Letter::Notices { person, window: window.clone() }.record(now)
 }
 
-pub(crate) async fn deliver(app: &App, message: &OutboxRecord) -> Result<Attempt, ApiError> {
+pub(crate) async fn deliver(app: &Messages, message: &OutboxRecord) -> Result<Attempt, ApiError> {
     let (Some(smtp), Some(url)) = (&app.smtp, &app.public_url) else {
         let cause = "the leading web service lacks --smtp-url or --public-url".to_owned();
         return failed(app, message, &Failure::early(FailureKind::NotConfigured, Some(cause))).await;
@@ -70,7 +70,7 @@ pub(crate) async fn deliver(app: &App, message: &OutboxRecord) -> Result<Attempt
     }
 }
 
-async fn failed(app: &App, message: &OutboxRecord, failure: &Failure) -> Result<Attempt, ApiError> {
+async fn failed(app: &Messages, message: &OutboxRecord, failure: &Failure) -> Result<Attempt, ApiError> {
     tracing::warn!(message.id, kind = ?failure.kind, cause = failure.cause, "the mail server has not taken a mail");
     let outcome = match failure.kind {
         FailureKind::RecipientRefused => return Ok(Outcome::Dropped.into()),
@@ -84,7 +84,7 @@ async fn failed(app: &App, message: &OutboxRecord, failure: &Failure) -> Result<
 }
 
 /// Gives each letter of a bundle its own record.
-async fn unpack(app: &App, bundle: &OutboxRecord, letters: &[Letter]) -> Result<Attempt, ApiError> {
+async fn unpack(app: &Messages, bundle: &OutboxRecord, letters: &[Letter]) -> Result<Attempt, ApiError> {
     // The other half is for password links.
     if app.store.waiting_messages(OutboxRecord::MAIL).await?.0 >= WAITING_MAILS_MAX / 2 {
         return Ok(Outcome::Failed.into());

@@ -16,12 +16,12 @@ use triton_metadata::{
 use triton_records::{CollectionRecord, NoticeEntry, NoticeKind, Recipient, VideoRecord, Within, audience};
 
 use crate::{
-    app::App,
     library::{
         access::{no_collection, require_on_collection},
         collections::{expected, noted},
         links::assignments::no_assignment,
     },
+    messages::Messages,
     teaching::statistics::attendance,
 };
 
@@ -31,7 +31,7 @@ const INTERVAL: SignedDuration = SignedDuration::from_hours(24);
 const PEOPLE_PER_CHANGE: usize = 2_000;
 
 pub(crate) async fn remind(
-    app: &App,
+    app: &Messages,
     caller: &Identity,
     collection: &CollectionRecord,
     videos: &[VideoId],
@@ -53,7 +53,7 @@ pub(crate) async fn remind(
 }
 
 pub(crate) async fn remind_to_hand_in(
-    app: &App,
+    app: &Messages,
     caller: &Identity,
     collection: &CollectionRecord,
     id: LinkId,
@@ -72,7 +72,7 @@ pub(crate) async fn remind_to_hand_in(
 
 /// Without an assignment, the people are reminded to watch.
 async fn send(
-    app: &App,
+    app: &Messages,
     caller: &Identity,
     collection: CollectionId,
     assignment: Option<LinkId>,
@@ -98,7 +98,7 @@ async fn send(
 }
 
 /// The videos that the collection shows now. One without a pending edit stands for all, because nobody waits for it.
-async fn playing(app: &App, collection: CollectionId, videos: &[VideoId]) -> Result<Vec<VideoRecord>, StoreError> {
+async fn playing(app: &Messages, collection: CollectionId, videos: &[VideoId]) -> Result<Vec<VideoRecord>, StoreError> {
     let mut edited = Vec::new();
     for id in videos {
         let Some(Stored { value: video, .. }) = app.store.video(*id).await? else { continue };
@@ -115,7 +115,7 @@ async fn playing(app: &App, collection: CollectionId, videos: &[VideoId]) -> Res
 
 /// Leaves out the people who wait for the edits of all videos.
 async fn without_waiting(
-    app: &App,
+    app: &Messages,
     people: Vec<UserRecord>,
     collection: &CollectionRecord,
     playing: &[VideoRecord],
@@ -133,13 +133,13 @@ async fn without_waiting(
     Ok(watchers)
 }
 
-fn gets_mail(app: &App, user: &UserRecord) -> bool {
+fn gets_mail(app: &Messages, user: &UserRecord) -> bool {
     app.accounts.sends_mail() && user.takes_reminders()
 }
 
 /// Begins a change that notes the reminder in the collection. Returns an error if the last one is too recent.
 async fn with_time_of_reminder(
-    app: &App,
+    app: &Messages,
     caller: &Identity,
     id: CollectionId,
     assignment: Option<LinkId>,
@@ -165,7 +165,7 @@ async fn with_time_of_reminder(
 }
 
 fn with_reminders(
-    app: &App,
+    app: &Messages,
     mut change: Change,
     caller: &Identity,
     collection: CollectionId,

@@ -19,9 +19,8 @@ use triton_records::{NoticeKind, OutboxRecord, Recipient, RecordKey};
 
 use super::reading;
 use crate::{
-    app::App,
     base::catalogue::Catalogue,
-    messages::{mail, outbox::WAITING_MAX},
+    messages::{Messages, mail, outbox::WAITING_MAX},
 };
 
 const ROUND_INTERVAL: Duration = Duration::from_secs(5);
@@ -54,7 +53,7 @@ struct Progress {
 }
 
 pub(crate) struct NoticeMailer {
-    app: App,
+    app: Messages,
     /// The people who remain in the open window of each round, the next one last.
     remaining: [Option<Vec<UserId>>; 3],
     has_started: bool,
@@ -83,7 +82,7 @@ impl BackgroundWork for NoticeMailer {
 }
 
 impl NoticeMailer {
-    pub(crate) fn new(app: App) -> Self {
+    pub(crate) fn new(app: Messages) -> Self {
         Self { app, remaining: [None, None, None], has_started: false }
     }
 
@@ -154,7 +153,7 @@ impl Round {
     }
 
     /// Returns true if the window should end now.
-    async fn closes(self, app: &App, window: &NoticeWindow, began_at: Timestamp) -> Result<bool, ApiError> {
+    async fn closes(self, app: &Messages, window: &NoticeWindow, began_at: Timestamp) -> Result<bool, ApiError> {
         let day = |time: Timestamp| (time.as_second() - DAILY_AT_SECONDS).div_euclid(24 * 60 * 60);
         let wait_max_ms = match self {
             Self::Daily => return Ok(day(window.until.at) > day(began_at)),
@@ -180,7 +179,12 @@ impl Round {
     }
 
     /// The people after `last` who want such mails and may have a notice in the window, in descending order.
-    async fn candidates(self, app: &App, window: &NoticeWindow, last: Option<UserId>) -> Result<Vec<UserId>, ApiError> {
+    async fn candidates(
+        self,
+        app: &Messages,
+        window: &NoticeWindow,
+        last: Option<UserId>,
+    ) -> Result<Vec<UserId>, ApiError> {
         let recipients: HashSet<String> =
             app.store.notice_recipients(window).await?.into_iter().map(|one| one.0).collect();
         let has = |prefix: &str| recipients.iter().any(|recipient| recipient.starts_with(prefix));

@@ -17,9 +17,9 @@ use triton_records::{CollectionRecord, NOTICES_KEPT_FOR, NoticeEntry, NoticeKind
 
 use super::{texts, warnings};
 use crate::{
-    app::App,
     base::catalogue::Catalogue,
     library::{collections::entries, links::hand_ins},
+    messages::Messages,
     teaching::{comments, statistics::attendance::own_progress},
 };
 
@@ -29,7 +29,7 @@ const EXCERPT_CHARS_MAX: usize = 200;
 
 /// The notices under the bell.
 pub(super) async fn current(
-    app: &App,
+    app: &Messages,
     caller: &Identity,
     only_unread: bool,
     catalogue: &Catalogue,
@@ -44,7 +44,7 @@ pub(super) async fn current(
 
 /// The notices of a window that the caller may see now, the newest first.
 pub(crate) async fn within(
-    app: &App,
+    app: &Messages,
     caller: &Identity,
     window: &NoticeWindow,
     catalogue: &Catalogue,
@@ -111,7 +111,7 @@ type Subject = (
 );
 
 struct List<'a> {
-    app: &'a App,
+    app: &'a Messages,
     caller: &'a Identity,
     id: UserId,
     groups: &'a [String],

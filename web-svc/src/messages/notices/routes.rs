@@ -13,12 +13,12 @@ use utoipa_axum::router::OpenApiRouter;
 
 use super::reading;
 use crate::{
-    app::App,
     base::catalogue::Catalogue,
     library::{access::Viewer, collections::entries},
+    messages::Messages,
 };
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Messages> {
     OpenApiRouter::new().routes(routes!(list)).routes(routes!(mark_read))
 }
 
@@ -33,7 +33,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
     )
 )]
 async fn list(
-    State(app): State<App>,
+    State(app): State<Messages>,
     caller: Identity,
     _: Viewer,
     Query(NoticeQuery { unread }): Query<NoticeQuery>,
@@ -52,7 +52,7 @@ async fn list(
     )
 )]
 async fn mark_read(
-    State(app): State<App>,
+    State(app): State<Messages>,
     Viewer(person): Viewer,
     Json(ReadNotices { until }): Json<ReadNotices>,
 ) -> Result<impl IntoResponse, ApiError> {

@@ -10,7 +10,7 @@ use triton_metadata::{
 };
 use triton_records::{NoticeEntry, NoticeKind, Recipient, RecordKey};
 
-use crate::app::App;
+use crate::messages::Messages;
 
 /// A finding that comes and goes makes one notice in this time.
 const QUIET_FOR: SignedDuration = SignedDuration::from_hours(6);
@@ -31,13 +31,13 @@ struct Warning {
 }
 
 /// The finding with this code, if it still holds.
-pub(super) async fn current(app: &App, code: &str) -> Result<Option<Finding>, StoreError> {
+pub(super) async fn current(app: &Messages, code: &str) -> Result<Option<Finding>, StoreError> {
     let told = app.store.get::<Told>(&RecordKey::warnings()).await?.map(|told| told.value).unwrap_or_default();
     Ok(told.warnings.into_iter().find(|one| one.finding.code == code && !one.is_over).map(|one| one.finding))
 }
 
 /// Announces the findings that need an administrator and are new.
-pub(crate) async fn update(app: &App, findings: &[Finding]) -> Result<(), ApiError> {
+pub(crate) async fn update(app: &Messages, findings: &[Finding]) -> Result<(), ApiError> {
     let stored = app.store.get::<Told>(&RecordKey::warnings()).await?;
     let (expect, before) = (Expect::unchanged(stored.as_ref()), stored.map(|told| told.value).unwrap_or_default());
     let (now, mut after, mut notices) = (app.now(), before.clone(), Vec::new());

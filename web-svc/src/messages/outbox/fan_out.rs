@@ -7,15 +7,15 @@ use triton_records::OutboxRecord;
 
 use super::{WAITING_MAX, count};
 use crate::{
-    app::App,
     base::events::{
         Addressed,
         attempt::{Attempt, Outcome},
     },
+    messages::Messages,
 };
 
 /// Makes a message for each subscriber. A full queue takes no more.
-pub(super) async fn pass_on(app: &App, message: &OutboxRecord) -> Result<Attempt, ApiError> {
+pub(super) async fn pass_on(app: &Messages, message: &OutboxRecord) -> Result<Attempt, ApiError> {
     let Ok(events) = Vec::<Addressed>::deserialize(&message.payload) else { return Ok(Outcome::Dropped.into()) };
     let mut change = Change::new();
     for Addressed { to, body } in events {

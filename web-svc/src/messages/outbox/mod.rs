@@ -21,9 +21,8 @@ use triton_metadata::{
 use triton_records::OutboxRecord;
 
 use crate::{
-    app::App,
     base::events::attempt::{Attempt, Outcome},
-    messages::{mail, webhooks},
+    messages::{Messages, mail, webhooks},
     teaching::lti::scores,
 };
 
@@ -41,14 +40,14 @@ const STOP_GRACE: Duration = Duration::from_secs(2);
 
 /// Starts a task for each receiver with due messages. Only the leader runs this.
 pub(crate) struct Courier {
-    app: App,
+    app: Messages,
     changes: broadcast::Receiver<Changed>,
     queues: HashMap<String, AbortOnDropHandle<()>>,
 }
 
 impl Courier {
     /// Delivers until `app.shutdown`.
-    pub(crate) async fn run(app: App, panics: metrics::Counter) {
+    pub(crate) async fn run(app: Messages, panics: metrics::Counter) {
         let (stop, changes) = (app.shutdown.clone(), app.store.subscribe());
         let mut courier = Self { app, changes, queues: HashMap::new() };
         triton_http::background::run_counted(&mut courier, stop, panics).await;
@@ -84,7 +83,7 @@ impl BackgroundWork for &mut Courier {
 }
 
 /// Works off the due messages of one receiver.
-async fn serve(app: App, receiver: String) {
+async fn serve(app: Messages, receiver: String) {
     while !app.shutdown.is_cancelled() {
         match Box::pin(deliver_next(&app, &receiver)).await {
             Ok(None) => return,
@@ -99,7 +98,7 @@ async fn serve(app: App, receiver: String) {
     }
 }
 
-async fn deliver_next(app: &App, receiver: &str) -> Result<Option<Outcome>, ApiError> {
+async fn deliver_next(app: &Messages, receiver: &str) -> Result<Option<Outcome>, ApiError> {
     // Without the journal, another process may have become the leader unnoticed.
     if app.journal.obstacle().is_some() {
         return Ok(Some(Outcome::Failed));
@@ -134,7 +133,7 @@ async fn deliver_next(app: &App, receiver: &str) -> Result<Option<Outcome>, ApiE
 }
 
 /// Insists during an outage, because the message would otherwise be sent again and again.
-async fn commit_outcome(app: &App, change: Change) -> Result<(), ApiError> {
+async fn commit_outcome(app: &Messages, change: Change) -> Result<(), ApiError> {
     loop {
         match app.journal.commit(change.clone()).await {
             Ok(_) | Err(JournalError::Conflict { .. }) => return Ok(()),

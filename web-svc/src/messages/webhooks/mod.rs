@@ -24,11 +24,11 @@ use triton_records::{OutboxRecord, RecordKey};
 use url::Url;
 
 use crate::{
-    app::App,
     base::events::{
         attempt::{Attempt, Outcome},
         subscriptions::{Subscription, WebhooksRecord, all},
     },
+    messages::Messages,
 };
 
 /// The last attempts of one webhook, the newest first.
@@ -39,7 +39,7 @@ struct DeliveriesRecord {
 }
 
 /// Makes one attempt to deliver a message of the outbox.
-pub(crate) async fn deliver(app: &App, message: &OutboxRecord) -> Result<Attempt, ApiError> {
+pub(crate) async fn deliver(app: &Messages, message: &OutboxRecord) -> Result<Attempt, ApiError> {
     let is_receiver = |webhook: &Subscription| !webhook.paused && webhook.id.to_string() == message.receiver;
     let Some(webhook) = all(&app.store).await?.into_iter().find(is_receiver) else {
         return Ok(Outcome::Dropped.into());
@@ -58,7 +58,7 @@ pub(crate) async fn pause_restored(store: &Store, journal: &dyn Journal) -> Resu
 }
 
 /// Sends a test event at once, even to a paused webhook. It is not tried again.
-async fn send_test(app: &App, id: WebhookId) -> Result<Delivery, ApiError> {
+async fn send_test(app: &Messages, id: WebhookId) -> Result<Delivery, ApiError> {
     let body = json!({"type": "webhook.test", "timestamp": app.now(), "data": {"webhook_id": id}});
     let message = OutboxRecord::new(&id.to_string(), body, app.now());
     let (delivery, change) = attempt(app, &find(app, id).await?, &message).await?;
@@ -67,7 +67,11 @@ async fn send_test(app: &App, id: WebhookId) -> Result<Delivery, ApiError> {
 }
 
 /// Sends a message, and returns the change that remembers the result.
-async fn attempt(app: &App, webhook: &Subscription, message: &OutboxRecord) -> Result<(Delivery, Change), ApiError> {
+async fn attempt(
+    app: &Messages,
+    webhook: &Subscription,
+    message: &OutboxRecord,
+) -> Result<(Delivery, Change), ApiError> {
     let delivery = app.webhooks.send(&webhook.url, &webhook.secret, message).await?;
     if sender::is_gone(&delivery) {
         tracing::warn!(webhook = %webhook.id, "the receiver has answered 410, so its webhook is paused");
@@ -80,7 +84,7 @@ async fn attempt(app: &App, webhook: &Subscription, message: &OutboxRecord) -> R
     Ok((delivery, Change::new().put(RecordKey::deliveries(webhook.id), Expect::Anything, &record)?))
 }
 
-async fn create(app: &App, new: &NewWebhook) -> Result<Subscription, ApiError> {
+async fn create(app: &Messages, new: &NewWebhook) -> Result<Subscription, ApiError> {
     let (url, events) = (checked_url(&new.url)?, checked_events(&new.events)?);
     app.membership.require(Feature::Outbox)?;
     app.webhooks.check(&url).await.map_err(|refusal| invalid(refusal.to_string()))?;
@@ -106,7 +110,7 @@ async fn create(app: &App, new: &NewWebhook) -> Result<Subscription, ApiError> {
     Ok(webhook)
 }
 
-async fn set_paused(app: &App, id: WebhookId, paused: bool, reason: Option<&str>) -> Result<(), ApiError> {
+async fn set_paused(app: &Messages, id: WebhookId, paused: bool, reason: Option<&str>) -> Result<(), ApiError> {
     edit(app, |webhooks| {
         let webhook = webhooks.iter_mut().find(|webhook| webhook.id == id).ok_or_else(unknown)?;
         (webhook.paused, webhook.pause_reason) = (paused, reason.map(str::to_owned));
@@ -116,7 +120,7 @@ async fn set_paused(app: &App, id: WebhookId, paused: bool, reason: Option<&str>
 }
 
 /// The outbox drops the messages that still wait for it.
-async fn remove(app: &App, id: WebhookId) -> Result<(), ApiError> {
+async fn remove(app: &Messages, id: WebhookId) -> Result<(), ApiError> {
     edit(app, |webhooks| {
         webhooks.retain(|webhook| webhook.id != id);
         Ok(())
@@ -126,7 +130,7 @@ async fn remove(app: &App, id: WebhookId) -> Result<(), ApiError> {
 
 /// Changes the list, and deletes the deliveries of former webhooks. A request that was under way may have written them late.
 async fn edit(
-    app: &App,
+    app: &Messages,
     apply: impl Fn(&mut Vec<Subscription>) -> Result<(), ApiError> + Sync,
 ) -> Result<(), ApiError> {
     decide(&*app.journal, || async {
@@ -144,7 +148,11 @@ async fn edit(
     .await
 }
 
-async fn without_former_deliveries(app: &App, record: &WebhooksRecord, change: Change) -> Result<Change, JournalError> {
+async fn without_former_deliveries(
+    app: &Messages,
+    record: &WebhooksRecord,
+    change: Change,
+) -> Result<Change, JournalError> {
     let keys =
         app.store.list::<IgnoredAny>(RecordKey::DELIVERIES_PREFIX, 64).await.map_err(JournalError::Unavailable)?;
     let is_former = |key: &RecordKey| record.webhooks.iter().all(|webhook| RecordKey::deliveries(webhook.id) != *key);
@@ -152,11 +160,11 @@ async fn without_former_deliveries(app: &App, record: &WebhooksRecord, change: C
     Ok(former.fold(change, |change, key| change.delete(key, Expect::Anything)))
 }
 
-async fn find(app: &App, id: WebhookId) -> Result<Subscription, ApiError> {
+async fn find(app: &Messages, id: WebhookId) -> Result<Subscription, ApiError> {
     all(&app.store).await?.into_iter().find(|webhook| webhook.id == id).ok_or_else(unknown)
 }
 
-async fn deliveries(app: &App, id: WebhookId) -> Result<Vec<Delivery>, StoreError> {
+async fn deliveries(app: &Messages, id: WebhookId) -> Result<Vec<Delivery>, StoreError> {
     match app.store.get::<DeliveriesRecord>(&RecordKey::deliveries(id)).await {
         Err(StoreError::Decode { .. }) => Ok(Vec::new()),
         stored => Ok(stored?.map(|stored| stored.value.deliveries).unwrap_or_default()),
@@ -164,7 +172,7 @@ async fn deliveries(app: &App, id: WebhookId) -> Result<Vec<Delivery>, StoreErro
 }
 
 /// The webhook for the API, without its secret.
-async fn view(app: &App, webhook: &Subscription) -> Result<Webhook, StoreError> {
+async fn view(app: &Messages, webhook: &Subscription) -> Result<Webhook, StoreError> {
     Ok(Webhook {
         id: webhook.id,
         url: webhook.url.to_string(),

@@ -15,9 +15,9 @@ use triton_http::{
 use utoipa_axum::router::OpenApiRouter;
 
 use super::{Subscription, find, view};
-use crate::{app::App, library::access::Administrator};
+use crate::{library::access::Administrator, messages::Messages};
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Messages> {
     OpenApiRouter::new().routes(routes!(list, create)).routes(routes!(show, edit, delete)).routes(routes!(send_test))
 }
 
@@ -29,7 +29,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         (status = 403, description = "Only administrators can do this."),
     )
 )]
-async fn list(State(app): State<App>, _: Administrator) -> Result<Json<Page<Webhook>>, ApiError> {
+async fn list(State(app): State<Messages>, _: Administrator) -> Result<Json<Page<Webhook>>, ApiError> {
     let mut items = Vec::new();
     for webhook in super::all(&app.store).await? {
         items.push(view(&app, &webhook).await?);
@@ -51,7 +51,7 @@ async fn list(State(app): State<App>, _: Administrator) -> Result<Json<Page<Webh
     )
 )]
 async fn create(
-    State(app): State<App>,
+    State(app): State<Messages>,
     Administrator(caller): Administrator,
     Json(new): Json<NewWebhook>,
 ) -> Result<(StatusCode, Extension<Unaudited>, Json<Webhook>), ApiError> {
@@ -71,7 +71,11 @@ async fn create(
         (status = 404, description = "There is no such webhook."),
     )
 )]
-async fn show(State(app): State<App>, _: Administrator, Path(id): Path<WebhookId>) -> Result<Json<Webhook>, ApiError> {
+async fn show(
+    State(app): State<Messages>,
+    _: Administrator,
+    Path(id): Path<WebhookId>,
+) -> Result<Json<Webhook>, ApiError> {
     Ok(Json(view(&app, &find(&app, id).await?).await?))
 }
 
@@ -86,7 +90,7 @@ async fn show(State(app): State<App>, _: Administrator, Path(id): Path<WebhookId
     )
 )]
 async fn edit(
-    State(app): State<App>,
+    State(app): State<Messages>,
     Administrator(caller): Administrator,
     Path(id): Path<WebhookId>,
     Json(patch): Json<WebhookPatch>,
@@ -111,7 +115,7 @@ async fn edit(
     )
 )]
 async fn delete(
-    State(app): State<App>,
+    State(app): State<Messages>,
     Administrator(caller): Administrator,
     Path(id): Path<WebhookId>,
 ) -> Result<(Extension<Unaudited>, StatusCode), ApiError> {
@@ -134,7 +138,7 @@ async fn delete(
     )
 )]
 async fn send_test(
-    State(app): State<App>,
+    State(app): State<Messages>,
     _: Administrator,
     Path(id): Path<WebhookId>,
 ) -> Result<Json<Delivery>, ApiError> {
@@ -142,7 +146,7 @@ async fn send_test(
 }
 
 /// Names only the host, because the rest of an address often is a password.
-async fn note(app: &App, caller: &Identity, event: &'static str, webhook: &Subscription) {
+async fn note(app: &Messages, caller: &Identity, event: &'static str, webhook: &Subscription) {
     let detail = Some(AuditDetail::new(&webhook.url.host_str()));
     app.accounts.note(caller, vec![NotedChange { detail, ..NotedChange::of_access(event) }]).await;
 }

@@ -20,14 +20,16 @@ use triton_metadata::journal::{Change, Expect};
 use triton_records::{BlobSet, Event, RecordKey, RestoreRecord, Task, TaskRecord, VideoRecord, WorkMark};
 
 use crate::{
-    app::App,
     base::events::subscriptions::WebhooksRecord,
     library::{collections::deletion_day, videos::lifecycle},
-    operation::transfer::{batch::Batch, error::ImportError, import, spool::Spool},
+    operation::{
+        Operations,
+        transfer::{batch::Batch, error::ImportError, import, spool::Spool},
+    },
 };
 
 /// Records that exist stay as they are, so an interrupted restore can be repeated.
-pub(super) async fn restore(app: &App, spool: &mut Spool, restore: RestoreRecord) -> Result<Restored, ApiError> {
+pub(super) async fn restore(app: &Operations, spool: &mut Spool, restore: RestoreRecord) -> Result<Restored, ApiError> {
     let (files, marks) = check(app, spool).await?;
     let mut restored = Restored::default();
     for admits_people in [false, true] {
@@ -63,7 +65,7 @@ pub(super) async fn restore(app: &App, spool: &mut Spool, restore: RestoreRecord
 }
 
 /// Checks every record before the first one is written. Also returns the marks of unfinished work.
-async fn check(app: &App, spool: &mut Spool) -> Result<(RestoredFiles, Vec<MetadataRecord>), ImportError> {
+async fn check(app: &Operations, spool: &mut Spool) -> Result<(RestoredFiles, Vec<MetadataRecord>), ImportError> {
     let mut marks = Vec::new();
     let (mut files, mut records) = (RestoredFiles::default(), spool.records().await?);
     while let Some(record) = records.next().await? {
@@ -112,7 +114,7 @@ impl RestoredFiles {
     /// unfinished transcription or reading of slides gets one that begins it again.
     async fn adapt(
         &self,
-        app: &App,
+        app: &Operations,
         record: MetadataRecord,
         restored: &mut Restored,
     ) -> Result<Option<(MetadataRecord, Vec<MetadataRecord>)>, ApiError> {
@@ -157,7 +159,7 @@ fn written(key: String, value: &impl Serialize) -> Result<MetadataRecord, ApiErr
     Ok(MetadataRecord { key, value: to_raw_value(value).map_err(ApiError::internal)? })
 }
 
-async fn is_needed(app: &App, record: &MetadataRecord) -> Result<bool, ApiError> {
+async fn is_needed(app: &Operations, record: &MetadataRecord) -> Result<bool, ApiError> {
     let key = RecordKey::from_stored(record.key.clone());
     if key.kind() == RecordKind::UserName
         && let Some(here) = app.store.get::<Value>(&key).await?
@@ -175,7 +177,7 @@ fn is_replaced(key: &str) -> bool {
     matches!(RecordKind::of(key), RecordKind::Site | RecordKind::Access)
 }
 
-async fn write(app: &App, batch: &mut Batch) -> Result<(), ApiError> {
+async fn write(app: &Operations, batch: &mut Batch) -> Result<(), ApiError> {
     let records = batch.take();
     if records.is_empty() {
         return Ok(());

@@ -12,7 +12,7 @@ use triton_metadata::{
 };
 use triton_records::RecordKey;
 
-use crate::app::App;
+use crate::operation::Operations;
 
 const PERIOD: SignedDuration = SignedDuration::from_mins(15);
 const PERIODS: i32 = 96;
@@ -59,7 +59,7 @@ impl OwnHistory {
         self.has_changed = true;
     }
 
-    pub(super) async fn save(&mut self, app: &App) -> Result<(), JournalError> {
+    pub(super) async fn save(&mut self, app: &Operations) -> Result<(), JournalError> {
         if !self.has_changed {
             return Ok(());
         }

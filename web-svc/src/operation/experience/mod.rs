@@ -15,20 +15,20 @@ use triton_http::background::{self, BackgroundWork};
 
 pub(crate) use self::samples::Samples;
 use self::{history::OwnHistory, player_metrics::PlayerMetrics};
-use crate::app::App;
+use crate::operation::Operations;
 
 /// Players report at this interval, too. So one report in a round stands for one viewer.
 const ROUND_MS: u32 = 20_000;
 
 /// Records the reports of this process until `stop`, and then the rest.
-pub(crate) async fn record_until(app: App, stop: CancellationToken) {
+pub(crate) async fn record_until(app: Operations, stop: CancellationToken) {
     let mut recorder = &mut Recorder { app, metrics: PlayerMetrics::new(), history: OwnHistory::default() };
     background::run(&mut *recorder, stop.clone()).await;
     recorder.work(&stop).await;
 }
 
 struct Recorder {
-    app: App,
+    app: Operations,
     metrics: PlayerMetrics,
     history: OwnHistory,
 }

@@ -11,16 +11,16 @@ use triton_http::{
 use utoipa_axum::router::OpenApiRouter;
 
 use super::history;
-use crate::app::App;
+use crate::operation::Operations;
 
 const REPORT_BYTES_MAX: usize = 8 * 1024;
 
 /// The route for players, which ignores sessions.
-pub(crate) fn media_routes() -> OpenApiRouter<App> {
+pub(crate) fn media_routes() -> OpenApiRouter<Operations> {
     OpenApiRouter::new().routes(routes!(report)).layer(DefaultBodyLimit::max(REPORT_BYTES_MAX))
 }
 
-pub(crate) fn admin_routes() -> OpenApiRouter<App> {
+pub(crate) fn admin_routes() -> OpenApiRouter<Operations> {
     OpenApiRouter::new().routes(routes!(show))
 }
 
@@ -35,7 +35,11 @@ pub(crate) fn admin_routes() -> OpenApiRouter<App> {
         (status = 422, description = "A field has an invalid value."),
     )
 )]
-async fn report(State(app): State<App>, client: ClientAddress, Json(report): Json<ExperienceReport>) -> StatusCode {
+async fn report(
+    State(app): State<Operations>,
+    client: ClientAddress,
+    Json(report): Json<ExperienceReport>,
+) -> StatusCode {
     app.experience.add(client.ip(), report);
     StatusCode::NO_CONTENT
 }
@@ -45,6 +49,6 @@ async fn report(State(app): State<App>, client: ClientAddress, Json(report): Jso
     get, path = route::HISTORY, tag = "cluster", operation_id = "showExperience",
     responses((status = 200, description = "The sums of all web services.", body = ExperienceHistory))
 )]
-async fn show(State(app): State<App>) -> Result<Json<ExperienceHistory>, ApiError> {
+async fn show(State(app): State<Operations>) -> Result<Json<ExperienceHistory>, ApiError> {
     Ok(Json(history::read(&app.store).await?))
 }

@@ -16,7 +16,10 @@ use super::{
     names::MachineNames,
     verdicts::{Facts, Services},
 };
-use crate::{app::App, messages::mail::trouble::Trouble, operation::https::Https};
+use crate::{
+    messages::mail::trouble::Trouble,
+    operation::{Operations, https::Https},
+};
 
 /// The number of videos that the queue shows of each state.
 const VIDEOS_PER_STATE: u32 = 3;
@@ -27,7 +30,7 @@ struct LostOriginals {
     videos: u64,
 }
 
-pub(super) async fn collect(app: &App, cluster: &Cluster) -> Result<Facts, ApiError> {
+pub(super) async fn collect(app: &Operations, cluster: &Cluster) -> Result<Facts, ApiError> {
     let survey = cluster.survey().await?;
     let names: Option<MachineNames> = read(app, RecordKey::machine_names()).await?;
     let history: Option<SpaceHistory> = read(app, RecordKey::space_history()).await?;
@@ -61,11 +64,11 @@ pub(super) async fn collect(app: &App, cluster: &Cluster) -> Result<Facts, ApiEr
     })
 }
 
-async fn read<T: DeserializeOwned>(app: &App, key: RecordKey) -> Result<Option<T>, StoreError> {
+async fn read<T: DeserializeOwned>(app: &Operations, key: RecordKey) -> Result<Option<T>, StoreError> {
     Ok(app.store.get(&key).await?.map(|stored| stored.value))
 }
 
-fn services(app: &App) -> Services {
+fn services(app: &Operations) -> Services {
     let processes = app.membership.processes();
     Services {
         uses_etcd: !app.membership.is_alone(),
@@ -81,7 +84,7 @@ fn services(app: &App) -> Services {
     }
 }
 
-async fn queue(app: &App) -> Result<VideoQueue, ApiError> {
+async fn queue(app: &Operations) -> Result<VideoQueue, ApiError> {
     // A broadcast is `processing`, but waits for no worker.
     let broadcasts = app.store.arriving_broadcasts().await?.iter().filter(|video| video.deleted_at.is_none()).count();
     let (limit, mut videos) = (VIDEOS_PER_STATE.saturating_add(broadcasts.try_into().unwrap_or(0)), Vec::new());

@@ -9,9 +9,9 @@ use triton_api::{ProblemType, rest::video::VideoState};
 use triton_http::ApiError;
 
 use crate::{
-    app::App,
     ingest::uploads,
     library::access::{Manage, Permit},
+    operation::Operations,
 };
 
 /// The number of videos that one request retries.
@@ -26,7 +26,7 @@ pub(super) struct Retries {
 impl Retries {
     /// Starts the retries, and returns the number of videos. They run in the background,
     /// because the check of one long file can take minutes.
-    pub(super) async fn start(&self, app: &App, caller: &Identity) -> Result<u64, ApiError> {
+    pub(super) async fn start(&self, app: &Operations, caller: &Identity) -> Result<u64, ApiError> {
         let failed = app.store.videos_in_state(VideoState::Failed, VIDEOS_MAX).await?;
         let permits: Option<Vec<_>> =
             failed.iter().map(|video| Permit::of_caller(caller, &video.value, app.now())).collect();
@@ -44,7 +44,7 @@ impl Retries {
     }
 }
 
-async fn retry_each(app: App, permits: Vec<Permit<Manage>>) {
+async fn retry_each(app: Operations, permits: Vec<Permit<Manage>>) {
     for permit in permits.iter().take_while(|_| !app.shutdown.is_cancelled()) {
         if let Err(error) = uploads::retry(&app, permit).await {
             tracing::warn!(video.id = %permit.id(), ?error, "a failed video could not be queued again");

@@ -19,7 +19,7 @@ use triton_metadata::journal::{Change, Expect};
 use triton_records::RecordKey;
 
 use super::{facts, verdicts};
-use crate::{app::App, messages::notices::warnings};
+use crate::{messages::notices::warnings, operation::Operations};
 
 const ROUND_INTERVAL: Duration = Duration::from_secs(60);
 
@@ -34,12 +34,12 @@ pub(super) struct SpaceHistory {
 
 /// Judges the installation at intervals. Only the leader runs this.
 pub(crate) struct HealthRecorder {
-    app: App,
+    app: Operations,
     cluster: Cluster,
 }
 
 impl HealthRecorder {
-    pub(crate) fn new(app: App, cluster: Cluster) -> Self {
+    pub(crate) fn new(app: Operations, cluster: Cluster) -> Self {
         Self { app, cluster }
     }
 

@@ -10,7 +10,7 @@ use triton_metadata::journal::{Change, Expect, decide};
 use triton_records::RecordKey;
 
 use super::hosts;
-use crate::app::App;
+use crate::operation::Operations;
 
 /// The record of the names. They belong to nodes, because the address of a machine can change.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -22,7 +22,7 @@ pub(super) struct MachineNames {
 }
 
 /// Names the machine of a node, and forgets the names of nodes that have left. An empty name removes the name.
-pub(super) async fn rename(app: &App, cluster: &Cluster, id: NodeId, name: &str) -> Result<(), ApiError> {
+pub(super) async fn rename(app: &Operations, cluster: &Cluster, id: NodeId, name: &str) -> Result<(), ApiError> {
     if name.chars().count() > MACHINE_NAME_CHARS_MAX || name.chars().any(char::is_control) {
         let detail = format!("The name of a machine is one line of at most {MACHINE_NAME_CHARS_MAX} characters.");
         return Err(ApiError::new(ProblemType::Unprocessable, detail));

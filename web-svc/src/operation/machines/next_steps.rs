@@ -9,9 +9,9 @@ use triton_metadata::store::StoreError;
 use triton_records::RecordKey;
 
 use super::verdicts::BACKUP_DAYS_MAX;
-use crate::{app::App, messages::mail::trouble::Trouble};
+use crate::{messages::mail::trouble::Trouble, operation::Operations};
 
-pub(crate) async fn read(app: &App) -> Result<NextSteps, StoreError> {
+pub(crate) async fn read(app: &Operations) -> Result<NextSteps, StoreError> {
     let backup = app.store.get::<LastBackup>(&RecordKey::last_backup()).await?;
     let mail_works = app.accounts.sends_mail() && Trouble::shown(&app.store).await?.is_none();
     Ok(NextSteps {
@@ -23,7 +23,7 @@ pub(crate) async fn read(app: &App) -> Result<NextSteps, StoreError> {
     })
 }
 
-fn https(app: &App) -> StepState {
+fn https(app: &Operations) -> StepState {
     match &app.https {
         Some(https) => working_if(https.status().expires_at.is_some_and(|end| end > app.now())),
         None => done_if(app.public_url.as_ref().is_some_and(|url| url.as_str().starts_with("https:"))),

@@ -10,7 +10,7 @@ use triton_http::background::BackgroundWork;
 use triton_metadata::store::RunnableWork;
 use triton_records::Ability;
 
-use crate::app::App;
+use crate::operation::Operations;
 
 /// The pause after a reading is this time, or this many times as long as the reading took, up to the maximum.
 const PAUSE_MIN: Duration = Duration::from_secs(10);
@@ -19,12 +19,12 @@ const PAUSE_MAX: Duration = Duration::from_secs(60);
 
 /// Keeps the gauges up to date, and clears them when it is dropped at the end of a term.
 pub(crate) struct QueueGauges {
-    app: App,
+    app: Operations,
     pause: Duration,
 }
 
 impl QueueGauges {
-    pub(crate) fn new(app: App) -> Self {
+    pub(crate) fn new(app: Operations) -> Self {
         Self { app, pause: Duration::ZERO }
     }
 

@@ -21,25 +21,27 @@ use utoipa_axum::router::OpenApiRouter;
 
 use super::{facts, failed_videos::Retries, names, next_steps, verdicts};
 use crate::{
-    app::App,
     config::CertificateSource,
-    operation::https::{Https, acme},
+    operation::{
+        Operations,
+        https::{Https, acme},
+    },
 };
 
 #[derive(Clone)]
 struct Machines {
-    app: App,
+    app: Operations,
     cluster: Cluster,
     retries: Retries,
 }
 
 /// The routes, with their API documentation (tag `cluster`).
-pub(crate) fn routes<S: Clone + Send + Sync + 'static>(app: App, cluster: Cluster) -> OpenApiRouter<S> {
+pub(crate) fn routes<S: Clone + Send + Sync + 'static>(app: Operations, cluster: Cluster) -> OpenApiRouter<S> {
     table().with_state(Machines { app, cluster, retries: Retries::default() })
 }
 
 /// The route that checks its caller by itself.
-pub(crate) fn open_routes() -> OpenApiRouter<App> {
+pub(crate) fn open_routes() -> OpenApiRouter<Operations> {
     OpenApiRouter::new().routes(routes!(show_next_steps))
 }
 
@@ -131,7 +133,7 @@ async fn renew_certificate(State(Machines { app, .. }): State<Machines>) -> Resu
         (status = 403, description = "Only administrators can see the steps."),
     )
 )]
-async fn show_next_steps(State(app): State<App>, caller: Identity) -> Result<Json<NextSteps>, ApiError> {
+async fn show_next_steps(State(app): State<Operations>, caller: Identity) -> Result<Json<NextSteps>, ApiError> {
     caller.require_admin()?;
     Ok(Json(next_steps::read(&app).await?))
 }

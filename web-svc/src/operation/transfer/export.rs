@@ -23,7 +23,7 @@ use triton_metadata::store::{Snapshot, StoreError};
 use triton_records::{CommentRecord, DiscussionId, JobRules, RecordKey, VideoRecord};
 
 use super::error::ExportError;
-use crate::app::App;
+use crate::operation::Operations;
 
 /// The size of one chunk, in bytes.
 const CHUNK_BYTES: usize = 64 * 1024;
@@ -95,7 +95,7 @@ fn names_person(key: &RecordKey, json: &str) -> bool {
 
 /// Returns the lines of the export. A background task produces them, and ends with the stream.
 pub(crate) async fn start(
-    app: &App,
+    app: &Operations,
     permit: OwnedSemaphorePermit,
     content: Content,
 ) -> Result<impl Stream<Item = io::Result<Bytes>> + Send + 'static, ExportError> {

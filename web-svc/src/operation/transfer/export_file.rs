@@ -9,17 +9,17 @@ use triton_api::metadata::{ExportQuery, MetadataTrailer};
 use triton_http::ApiError;
 
 use super::export::{self, Content};
-use crate::app::App;
+use crate::operation::Operations;
 
 /// Writes two exports whose names begin with `name`: one with everything, and one that earlier releases can import.
-pub(crate) async fn export_to_files(app: &App, dir: &Path, name: &str) -> Result<(), ApiError> {
+pub(crate) async fn export_to_files(app: &Operations, dir: &Path, name: &str) -> Result<(), ApiError> {
     let everything = Content::Export(ExportQuery { people: true, positions: true });
     export_to_file(app, everything, &dir.join(format!("{name}.ndjson"))).await?;
     export_to_file(app, Content::ForEarlierRelease, &dir.join(format!("{name}-for-earlier-releases.ndjson"))).await
 }
 
 /// The file appears only when it is complete and durable.
-async fn export_to_file(app: &App, content: Content, path: &Path) -> Result<(), ApiError> {
+async fn export_to_file(app: &Operations, content: Content, path: &Path) -> Result<(), ApiError> {
     // The limit for the exports of clients must not delay this one.
     let permit = Arc::new(Semaphore::new(1)).try_acquire_owned().map_err(ApiError::internal)?;
     let lines = export::start(app, permit, content).await?;

@@ -25,14 +25,14 @@ use triton_records::{Assignments, CollectionRecord, Deflated, HistoryRecord, Job
 
 use super::{batch::Batch, error::ImportError, import_progress::Progress, record_limits, spool::Spool};
 use crate::{
-    app::App,
     library::{collections::deletion_day, videos::watch_positions},
+    operation::Operations,
 };
 
 /// Imports a checked file. The nodes of its layout join unless `nodes` is `None`; `nodes` contains new addresses of
 /// some.
 pub(super) async fn import(
-    app: &App,
+    app: &Operations,
     cluster: &Cluster,
     spool: &mut Spool,
     nodes: Option<&[NodeUrl]>,
@@ -313,7 +313,7 @@ fn with_deletion_held(record: MetadataRecord, now: Timestamp) -> MetadataRecord 
 }
 
 /// Adds imported watch positions to the history that the person already has here.
-async fn merge_history(app: &App, key: &RecordKey, value: &RawValue) -> Result<(), JournalError> {
+async fn merge_history(app: &Operations, key: &RecordKey, value: &RawValue) -> Result<(), JournalError> {
     let Ok(imported) = serde_json::from_str::<HistoryRecord>(value.get()) else { return Ok(()) };
     decide(&*app.journal, || async {
         let merged = watch_positions::with_added(&app.store, Change::new(), key.clone(), imported.positions.clone());
@@ -326,7 +326,7 @@ async fn merge_history(app: &App, key: &RecordKey, value: &RawValue) -> Result<(
 }
 
 /// The settings that are here stay, but imported people must not lose the demand for a second factor.
-async fn merge_demanded_roles(app: &App, imported: &RawValue) -> Result<(), JournalError> {
+async fn merge_demanded_roles(app: &Operations, imported: &RawValue) -> Result<(), JournalError> {
     const FIELD: &str = "second_factor_roles";
     let imported = demanded_roles(&serde_json::from_str::<Value>(imported.get()).unwrap_or_default()[FIELD]);
     decide(&*app.journal, || async {
@@ -344,7 +344,7 @@ async fn merge_demanded_roles(app: &App, imported: &RawValue) -> Result<(), Jour
 }
 
 struct Importer<'a> {
-    app: &'a App,
+    app: &'a Operations,
     progress: Progress,
     batch: Batch,
     imported: u64,

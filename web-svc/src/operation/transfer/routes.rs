@@ -30,7 +30,7 @@ use super::{
     export::{self, Content},
     import, spool,
 };
-use crate::{app::App, operation::backup};
+use crate::operation::{Operations, backup};
 
 /// The number of exports at once. Each uses a database connection, and keeps the database from merging its write-ahead
 /// log.
@@ -40,7 +40,7 @@ const RESTORED_BATCHES_MAX: usize = 8;
 
 #[derive(Clone)]
 pub(crate) struct TransferState {
-    pub(crate) app: App,
+    pub(crate) app: Operations,
     pub(crate) cluster: Cluster,
     pub(crate) exports: Arc<Semaphore>,
     /// One import at a time in this process. The record of the import detects imports of other processes.
@@ -50,7 +50,7 @@ pub(crate) struct TransferState {
 }
 
 /// The routes, with their API documentation (tag `cluster`).
-pub(crate) fn routes<S: Clone + Send + Sync + 'static>(app: App, cluster: Cluster) -> OpenApiRouter<S> {
+pub(crate) fn routes<S: Clone + Send + Sync + 'static>(app: Operations, cluster: Cluster) -> OpenApiRouter<S> {
     let (exports, imports) = (Arc::new(Semaphore::new(EXPORTS_MAX)), Arc::new(Semaphore::new(1)));
     let restored_batches = Arc::new(Semaphore::new(RESTORED_BATCHES_MAX));
     route_table().with_state(TransferState { app, cluster, exports, imports, restored_batches })

@@ -18,7 +18,6 @@ use triton_metadata::{
 use triton_records::{CollectionRecord, Event, RecordKey, VideoRecord, WorkKind};
 
 use crate::{
-    app::App,
     library::{
         collections::{
             deletion_day::{change_if_due, find_due, is_due},
@@ -26,6 +25,7 @@ use crate::{
         },
         videos::lifecycle::Commit,
     },
+    operation::Operations,
     teaching::{comments, statistics::attendance},
 };
 
@@ -34,7 +34,7 @@ const INTERVAL: Duration = Duration::from_secs(60);
 
 /// Empties the collections whose day has come. Only the leader runs this.
 pub(crate) struct DeletionDays {
-    app: App,
+    app: Operations,
 }
 
 impl BackgroundWork for DeletionDays {
@@ -52,7 +52,7 @@ impl BackgroundWork for DeletionDays {
 }
 
 impl DeletionDays {
-    pub(crate) fn new(app: App) -> Self {
+    pub(crate) fn new(app: Operations) -> Self {
         Self { app }
     }
 
@@ -72,7 +72,7 @@ impl DeletionDays {
     }
 }
 
-async fn empty(app: &App, id: CollectionId, confirmed: Timestamp) -> Result<(), ApiError> {
+async fn empty(app: &Operations, id: CollectionId, confirmed: Timestamp) -> Result<(), ApiError> {
     if !find_due(&app.store, id).await?.is_some_and(|collection| is_due(&collection.value, confirmed)) {
         return Ok(());
     }
@@ -92,7 +92,7 @@ async fn empty(app: &App, id: CollectionId, confirmed: Timestamp) -> Result<(), 
 }
 
 /// A loan changes the record of the video, so it makes this commit fail, too.
-async fn trash(app: &App, home: CollectionId, id: VideoId) -> Result<(), ApiError> {
+async fn trash(app: &Operations, home: CollectionId, id: VideoId) -> Result<(), ApiError> {
     let commit = decide(&*app.journal, || async {
         let (Some(collection), Some(video)) = (find_due(&app.store, home).await?, app.store.video(id).await?) else {
             return Ok((None, None));

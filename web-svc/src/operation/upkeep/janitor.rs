@@ -18,9 +18,9 @@ use triton_metadata::{
 use triton_records::{RENDITIONS_MAX, RecordKey, TrashRecord};
 
 use crate::{
-    app::App,
     ingest::uploads::{AbandonedUploads, expected_files, tus},
     library::videos::lifecycle::{deletion, generation::delete_jobs},
+    operation::Operations,
 };
 
 /// The longest pause between two rounds. A timer is needed because trash becomes due as time passes.
@@ -42,7 +42,7 @@ const DELETES_IN_FLIGHT: usize = 8;
 
 /// Deletes trash and interrupted or expired uploads, and finishes complete ones. Only the leader runs this.
 pub(crate) struct Janitor {
-    app: App,
+    app: Operations,
     changes: broadcast::Receiver<Changed>,
     abandoned: AbandonedUploads,
     last_changes: tus::LastChanges,
@@ -51,7 +51,7 @@ pub(crate) struct Janitor {
 }
 
 impl Janitor {
-    pub(crate) fn new(app: App) -> Self {
+    pub(crate) fn new(app: Operations) -> Self {
         let changes = app.store.subscribe();
         let now = app.clock().instant();
         Self {
@@ -96,7 +96,7 @@ impl BackgroundWork for Janitor {
     }
 }
 
-async fn end_lapsed_loans(app: &App) -> Result<(), ApiError> {
+async fn end_lapsed_loans(app: &Operations) -> Result<(), ApiError> {
     if app.store.is_receiving_records().await? {
         Ok(())
     } else {
@@ -105,7 +105,7 @@ async fn end_lapsed_loans(app: &App) -> Result<(), ApiError> {
 }
 
 async fn round(
-    app: &App,
+    app: &Operations,
     abandoned: &mut AbandonedUploads,
     last_changes: &mut tus::LastChanges,
 ) -> Result<(), StoreError> {
@@ -127,7 +127,7 @@ async fn round(
 
 /// Deletes the jobs of deleted videos, and the finished jobs of videos that have been ready for a while. An hour of
 /// video has hundreds of them.
-async fn delete_idle_jobs(app: &App, now: Timestamp) -> Result<(), StoreError> {
+async fn delete_idle_jobs(app: &Operations, now: Timestamp) -> Result<(), StoreError> {
     for _ in 0..IDLE_JOB_CHANGES_MAX {
         let jobs = app.store.idle_jobs(now - app.keep_jobs_for, IDLE_JOBS_PER_CHANGE).await?;
         if jobs.is_empty() {
@@ -151,7 +151,7 @@ async fn count_jobs(store: &Store) -> Result<(), StoreError> {
 }
 
 /// Deletes the blobs of a trash record, then the record itself.
-async fn delete_trash(app: &App, key: RecordKey, trash: Stored<TrashRecord>) {
+async fn delete_trash(app: &Operations, key: RecordKey, trash: Stored<TrashRecord>) {
     // Hours of video have some hundred thousand blobs, so a stop must not wait for all of them.
     let blobs = trash.value.keys().take_while(|_| !app.shutdown.is_cancelled());
     let deletes = stream::iter(blobs).map(|blob| async move {
@@ -171,7 +171,11 @@ async fn delete_trash(app: &App, key: RecordKey, trash: Stored<TrashRecord>) {
 }
 
 /// Deletes the trash record and the metadata of its generation.
-async fn delete_trash_record(app: &App, key: RecordKey, trash: &Stored<TrashRecord>) -> Result<(), JournalError> {
+async fn delete_trash_record(
+    app: &Operations,
+    key: RecordKey,
+    trash: &Stored<TrashRecord>,
+) -> Result<(), JournalError> {
     let (id, generation) = (trash.value.video_id, trash.value.generation);
     let mut change = Change::new().delete(key, Expect::At(trash.revision));
     if generation != Generation::new(0) {

@@ -16,7 +16,7 @@ use triton_metadata::{
 };
 use triton_records::{RecordKey, VideoRecord};
 
-use crate::{app::App, library::videos::lifecycle};
+use crate::{library::videos::lifecycle, operation::Operations};
 
 const VIDEOS_PER_ROUND: u32 = 100;
 const RETRY_PAUSE: Duration = Duration::from_secs(60);
@@ -25,7 +25,7 @@ const FAILURES_MAX: u32 = 5;
 
 /// Only the leader runs this.
 pub(crate) struct RecordingTimes {
-    app: App,
+    app: Operations,
     /// The number of rounds that have failed at the current video.
     failures: u32,
     is_done: bool,
@@ -41,7 +41,7 @@ struct Progress {
 }
 
 impl RecordingTimes {
-    pub(crate) fn new(app: App) -> Self {
+    pub(crate) fn new(app: Operations) -> Self {
         Self { app, failures: 0, is_done: false }
     }
 

@@ -12,11 +12,11 @@ use triton_records::{
     CollectionRecord, CommentRecord, DiscussionId, EntriesRecord, RecordKey, VideoCollections, VideoRecord,
 };
 
-use crate::app::App;
+use crate::teaching::Teaching;
 
 /// A caller who is signed in, at a video that they may watch or have handed in.
 pub(super) struct Visit<'a> {
-    pub(super) app: &'a App,
+    pub(super) app: &'a Teaching,
     pub(super) caller: &'a Identity,
     pub(super) person: UserId,
     pub(super) video: &'a VideoRecord,
@@ -60,7 +60,7 @@ impl Discussion {
 
 impl<'a> Visit<'a> {
     pub(super) fn new(
-        app: &'a App,
+        app: &'a Teaching,
         caller: &'a Identity,
         video: &'a VideoRecord,
         collections: &'a VideoCollections,

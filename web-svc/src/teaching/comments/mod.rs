@@ -26,11 +26,11 @@ use self::{
     writing::REPLIES_MAX,
 };
 pub(crate) use self::{rates::CommentRates, shared_threads::SharedThreads};
-use crate::app::App;
+use crate::teaching::Teaching;
 
 /// The text of a comment, if the caller may read it and watch its video. A `collection` must be that of its discussion.
 pub(crate) async fn readable_text(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     video: &VideoRecord,
     collection: Option<CollectionId>,
@@ -46,7 +46,7 @@ pub(crate) async fn readable_text(
 
 /// A thread with its replies, the oldest first. It is empty unless the caller may read it now.
 pub(crate) async fn readable_thread(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     video: VideoId,
     thread: CommentId,
@@ -58,7 +58,7 @@ pub(crate) async fn readable_thread(
 }
 
 async fn find_readable(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     video: &VideoRecord,
     comment: CommentId,

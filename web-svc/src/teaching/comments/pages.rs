@@ -18,7 +18,7 @@ use super::{
     discussion::{Visit, reader_id},
     thread_list::{ThreadList, Window, view, whole_thread},
 };
-use crate::app::App;
+use crate::teaching::Teaching;
 
 const THREADS_DEFAULT: u32 = 20;
 const THREADS_MAX: u32 = 100;
@@ -102,7 +102,7 @@ fn parse_cursor(cursor: &str) -> Result<(bool, CommentId), ApiError> {
 }
 
 pub(super) async fn open_questions(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     query: &QuestionQuery,
 ) -> Result<Page<OpenQuestion>, ApiError> {
@@ -132,7 +132,7 @@ pub(super) async fn open_questions(
 }
 
 async fn if_managed(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     id: DiscussionId,
 ) -> Result<Option<(VideoRecord, DiscussionView)>, ApiError> {

@@ -32,11 +32,11 @@ use super::{
     pages, writing,
 };
 use crate::{
-    app::App,
     library::access::{Authorized, ReadComments, Watch},
+    teaching::Teaching,
 };
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Teaching> {
     OpenApiRouter::new()
         .routes(routes!(list, create))
         .routes(routes!(edit, delete))
@@ -67,7 +67,7 @@ struct CommentPath {
     )
 )]
 async fn list(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Authorized { video, collections, caller, .. }: Authorized<ReadComments>,
     query: Result<Query<CommentQuery>, ApiError>,
     headers: HeaderMap,
@@ -103,7 +103,7 @@ async fn list(
     )
 )]
 async fn create(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Authorized { video, collections, caller, .. }: Authorized<Watch>,
     version: Result<Query<VersionQuery>, ApiError>,
     new: Result<Json<NewComment>, ApiError>,
@@ -130,7 +130,7 @@ async fn create(
     )
 )]
 async fn edit(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Authorized { video, collections, caller, .. }: Authorized<Watch>,
     Path(CommentPath { comment_id }): Path<CommentPath>,
     patch: Result<Json<CommentPatch>, ApiError>,
@@ -152,7 +152,7 @@ async fn edit(
     )
 )]
 async fn delete(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Authorized { video, collections, caller, .. }: Authorized<ReadComments>,
     Path(CommentPath { comment_id }): Path<CommentPath>,
 ) -> Result<StatusCode, ApiError> {
@@ -172,7 +172,7 @@ async fn delete(
     )
 )]
 async fn edit_discussion(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Authorized { video, collections, caller, .. }: Authorized<Watch>,
     patch: Result<Json<DiscussionPatch>, ApiError>,
 ) -> Result<Json<CommentPage>, ApiError> {
@@ -195,7 +195,7 @@ async fn edit_discussion(
     )
 )]
 async fn list_questions(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     caller: Identity,
     query: Result<Query<QuestionQuery>, ApiError>,
 ) -> Result<Json<Page<OpenQuestion>>, ApiError> {

@@ -16,7 +16,7 @@ use triton_metadata::{
 };
 use triton_records::RecordKey;
 
-use crate::app::App;
+use crate::teaching::Teaching;
 
 /// The pause before a round, so that one covers many deletions.
 const PAUSE: Duration = Duration::from_secs(30);
@@ -25,7 +25,7 @@ const COMMENTS_PER_ROUND: u32 = 20_000;
 
 /// Only the leader runs this.
 pub(crate) struct CommentSweep {
-    app: App,
+    app: Teaching,
     changes: Receiver<Changed>,
     has_work: bool,
 }
@@ -52,7 +52,7 @@ impl BackgroundWork for CommentSweep {
 }
 
 impl CommentSweep {
-    pub(crate) fn new(app: App) -> Self {
+    pub(crate) fn new(app: Teaching) -> Self {
         Self { changes: app.store.subscribe(), app, has_work: true }
     }
 
@@ -70,7 +70,7 @@ impl CommentSweep {
 }
 
 /// Returns true if another round is needed, for example for the replies to the threads that this one has deleted.
-async fn round(app: &App) -> Result<bool, ApiError> {
+async fn round(app: &Teaching) -> Result<bool, ApiError> {
     if app.store.is_receiving_records().await? {
         return Ok(true);
     }
@@ -88,7 +88,7 @@ async fn round(app: &App) -> Result<bool, ApiError> {
 }
 
 /// Deletes the comments of a collection that stays. Its closed discussions stay closed.
-pub(crate) async fn forget(app: &App, collection: CollectionId) -> Result<(), ApiError> {
+pub(crate) async fn forget(app: &Teaching, collection: CollectionId) -> Result<(), ApiError> {
     for discussion in app.store.discussions_of(collection).await? {
         let mut keys = app.store.discussion_records(discussion).await?;
         keys.retain(|key| *key != discussion.closing_key());
@@ -97,7 +97,7 @@ pub(crate) async fn forget(app: &App, collection: CollectionId) -> Result<(), Ap
     Ok(())
 }
 
-async fn delete(app: &App, keys: &[RecordKey]) -> Result<(), ApiError> {
+async fn delete(app: &Teaching, keys: &[RecordKey]) -> Result<(), ApiError> {
     for keys in keys.chunks(CHANGE_OPS_MAX) {
         let change = keys.iter().fold(Change::new(), |change, key| change.delete(key.clone(), Expect::Anything));
         app.journal.commit(change).await?;

@@ -18,13 +18,13 @@ use triton_metadata::{
 use triton_records::{CollectionRecord, CourseRecord, RecordKey, VideoRecord, audience};
 
 use super::{platforms, scores};
-use crate::{
-    app::App,
-    teaching::statistics::grades::{self, GradeRecord},
+use crate::teaching::{
+    Teaching,
+    statistics::grades::{self, GradeRecord},
 };
 
 /// Stores the column of a learner's launch, or its current settings.
-pub(crate) async fn remember(app: &App, person: UserId, launch: &Launch) -> Result<(), ApiError> {
+pub(crate) async fn remember(app: &Teaching, person: UserId, launch: &Launch) -> Result<(), ApiError> {
     let Some(new) = GradeRecord::of_launch(launch, app.now()).filter(|_| !launch.teaches && !launch.is_guest) else {
         return Ok(());
     };
@@ -51,7 +51,7 @@ pub(crate) async fn remember(app: &App, person: UserId, launch: &Launch) -> Resu
 }
 
 /// Notes that a course has graded links to these videos, so that the page can warn learners who come another way.
-pub(super) async fn announce(app: &App, course: &CollectionRecord, videos: &[VideoId]) -> Result<(), ApiError> {
+pub(super) async fn announce(app: &Teaching, course: &CollectionRecord, videos: &[VideoId]) -> Result<(), ApiError> {
     let Some(id) = &course.course else { return Ok(()) };
     decide(&*app.journal, || async {
         let Some(Stored { mut value, revision }) = app.store.get::<CourseRecord>(&id.key()).await? else {
@@ -65,7 +65,7 @@ pub(super) async fn announce(app: &App, course: &CollectionRecord, videos: &[Vid
 
 /// A person who may watch a video, with the columns for which that counts.
 pub(crate) struct Watching<'a> {
-    app: &'a App,
+    app: &'a Teaching,
     person: &'a Person,
     video: &'a VideoRecord,
     /// The column of the launch's own link.
@@ -74,7 +74,7 @@ pub(crate) struct Watching<'a> {
 }
 
 impl<'a> Watching<'a> {
-    pub(crate) async fn of(app: &'a App, caller: &'a Identity, video: &'a VideoRecord) -> Result<Self, ApiError> {
+    pub(crate) async fn of(app: &'a Teaching, caller: &'a Identity, video: &'a VideoRecord) -> Result<Self, ApiError> {
         let (Identity::Person(person), Some(_)) = (caller, caller.viewer_id()) else {
             return Err(caller.refusal("Only people with an account get grades. An API token needs the scope `read`."));
         };

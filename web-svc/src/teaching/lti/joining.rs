@@ -13,9 +13,9 @@ use triton_records::RecordKey;
 
 use super::scores;
 use crate::{
-    app::App,
     library::videos::watch_positions,
     teaching::{
+        Teaching,
         people::handover::Leaver,
         statistics::{attendance::AttendanceRecord, grades::GradeRecord},
     },
@@ -24,7 +24,12 @@ use crate::{
 /// The number of watch positions that one change writes.
 const POSITIONS_PER_CHANGE: usize = 100;
 
-pub(crate) async fn join(app: &App, caller: &Identity, own: &UserRecord, launch_token: &str) -> Result<(), ApiError> {
+pub(crate) async fn join(
+    app: &Teaching,
+    caller: &Identity,
+    own: &UserRecord,
+    launch_token: &str,
+) -> Result<(), ApiError> {
     let other = app.accounts.begin_joining(caller, launch_token).await?;
     if let Some(giver) = app.accounts.identity_of(other.id).await?.filter(|_| other.role != Role::Viewer) {
         let handover = Handover { owner: Some(own.name.clone()), keep_links: true };
@@ -48,13 +53,13 @@ pub(crate) async fn join(app: &App, caller: &Identity, own: &UserRecord, launch_
     app.accounts.delete_joined(other.id).await
 }
 
-pub(crate) async fn note(app: &App, caller: &Identity, event: &'static str, person: UserId) {
+pub(crate) async fn note(app: &Teaching, caller: &Identity, event: &'static str, person: UserId) {
     let change =
         NotedChange { kind: ActivityKind::PersonChanged, person: Some(person), ..NotedChange::of_access(event) };
     app.accounts.note(caller, vec![change]).await;
 }
 
-async fn copy_positions(app: &App, from: UserId, to: UserId) -> Result<(), ApiError> {
+async fn copy_positions(app: &Teaching, from: UserId, to: UserId) -> Result<(), ApiError> {
     let (own, mut others) =
         (watch_positions::positions(&app.store, to).await?, watch_positions::positions(&app.store, from).await?);
     others.retain(|(video, new)| !own.iter().any(|(id, old)| id == video && old.watched_at >= new.watched_at));
@@ -68,7 +73,7 @@ async fn copy_positions(app: &App, from: UserId, to: UserId) -> Result<(), ApiEr
     Ok(())
 }
 
-async fn move_attendance(app: &App, key: &RecordKey, to: UserId) -> Result<((), Option<Change>), ApiError> {
+async fn move_attendance(app: &Teaching, key: &RecordKey, to: UserId) -> Result<((), Option<Change>), ApiError> {
     let Some(((collection, _), moved)) = key.attendee().zip(app.store.get::<AttendanceRecord>(key).await?) else {
         return Ok(((), None));
     };
@@ -82,7 +87,7 @@ async fn move_attendance(app: &App, key: &RecordKey, to: UserId) -> Result<((), 
 
 /// Returns the sum of both accounts' grades, if the platform lacks it.
 async fn move_grade(
-    app: &App,
+    app: &Teaching,
     key: &RecordKey,
     moved: &GradeRecord,
     to: UserId,

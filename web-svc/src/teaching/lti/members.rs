@@ -28,7 +28,7 @@ use super::{
     platforms, refusals,
     requests::{Answer, RequestError, request, send_with_token},
 };
-use crate::{app::App, library::collections::noted};
+use crate::{library::collections::noted, teaching::Teaching};
 
 pub(super) const SCOPE: &str = "https://purl.imsglobal.org/spec/lti-nrps/scope/contextmembership.readonly";
 const MEDIA_TYPE: &str = "application/vnd.ims.lti-nrps.v2.membershipcontainer+json";
@@ -52,7 +52,7 @@ pub enum ListError {
 }
 
 /// Checks the courses whose turn has come. Only the leader runs this.
-pub(crate) struct MemberRounds(pub(crate) App);
+pub(crate) struct MemberRounds(pub(crate) Teaching);
 
 impl BackgroundWork for MemberRounds {
     const NAME: &'static str = "check the members of courses";
@@ -79,7 +79,7 @@ impl BackgroundWork for MemberRounds {
     }
 }
 
-async fn check_due(app: &App, platform: &PlatformRecord) -> Result<(), ApiError> {
+async fn check_due(app: &Teaching, platform: &PlatformRecord) -> Result<(), ApiError> {
     let mut failures = 0;
     for (_, Stored { value: course, .. }) in
         app.store.list::<CourseRecord>(&RecordKey::courses_prefix(platform.id), u32::MAX).await?
@@ -103,7 +103,7 @@ async fn check_due(app: &App, platform: &PlatformRecord) -> Result<(), ApiError>
 
 /// Ends the access of the people who have left a course.
 pub(crate) async fn check(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     collection: &CollectionRecord,
 ) -> Result<MemberCheck, ApiError> {
@@ -136,7 +136,12 @@ pub(crate) async fn check(
     Ok(MemberCheck { listed: list.members.len(), removed })
 }
 
-async fn read(app: &App, platform: &PlatformRecord, context: &str, address: &str) -> Result<MemberList, ListError> {
+async fn read(
+    app: &Teaching,
+    platform: &PlatformRecord,
+    context: &str,
+    address: &str,
+) -> Result<MemberList, ListError> {
     let first = platform.address(address).ok_or(RequestError::Address)?;
     let mut list = MemberList { requested_at: app.now(), members: std::collections::HashMap::new() };
     let (mut next, mut seen) = (Some(first.clone()), HashSet::new());

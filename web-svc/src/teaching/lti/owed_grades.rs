@@ -10,12 +10,12 @@ use triton_metadata::journal::{Change, Expect, JournalError};
 use triton_records::RecordKey;
 
 use super::scores;
-use crate::{app::App, teaching::statistics::grades::GradeRecord};
+use crate::teaching::{Teaching, statistics::grades::GradeRecord};
 
 const GRADES_PER_READ: u32 = 500;
 
 /// Searches in the background, unless this installation has done so for the platform.
-pub(crate) fn queue_once(app: &App, platform: PlatformId) {
+pub(crate) fn queue_once(app: &Teaching, platform: PlatformId) {
     let app = app.clone();
     app.tasks.clone().spawn(async move {
         // A whole class may launch at once.
@@ -26,7 +26,7 @@ pub(crate) fn queue_once(app: &App, platform: PlatformId) {
     });
 }
 
-async fn search(app: &App, platform: PlatformId) -> Result<(), ApiError> {
+async fn search(app: &Teaching, platform: PlatformId) -> Result<(), ApiError> {
     let done = RecordKey::grades_queued(platform);
     if app.store.get::<IgnoredAny>(&done).await?.is_some() || app.store.is_receiving_records().await? {
         return Ok(());

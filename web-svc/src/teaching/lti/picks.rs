@@ -17,12 +17,12 @@ use triton_records::{CollectionRecord, VideoRecord, audience};
 
 use super::{graded_links, platforms, tool_key::ToolKey};
 use crate::{
-    app::App,
     library::{
         access::{AuthorizedCollection, Manage, Permit},
         collections::loans,
         videos,
     },
+    teaching::Teaching,
 };
 
 /// The maximum number of videos that an instructor confirms at once. The next launch offers further ones.
@@ -30,7 +30,7 @@ const UNCONFIRMED_MAX: usize = 200;
 
 /// Lends the videos to the course, and signs their links. `origin` is the address of this installation.
 pub(crate) async fn answer(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     launch: &Launch,
     picks: &Picks,
@@ -91,7 +91,7 @@ pub(crate) async fn answer(
 /// If the course lacks the video of a link: this one, and the others that the learners of the original course could watch.
 /// Only those that the caller may lend are listed.
 pub(crate) async fn unconfirmed(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     launch: &Launch,
     course: &CollectionRecord,

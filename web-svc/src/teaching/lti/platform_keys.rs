@@ -11,7 +11,7 @@ use tokio::{
 use triton_accounts::launches::{LaunchMessage, PlatformRecord, Refusal};
 
 use super::requests::{RequestError, SHORT_ANSWER_BYTES_MAX, request, send};
-use crate::app::App;
+use crate::teaching::Teaching;
 
 /// The time for which a key still counts after the platform has withdrawn it.
 const KEPT_FOR: Duration = Duration::from_secs(10 * 60);
@@ -33,7 +33,7 @@ struct Entry {
 type Loaded = Result<Arc<Value>, String>;
 
 pub(crate) async fn verify(
-    app: &App,
+    app: &Teaching,
     platform: &PlatformRecord,
     token: &str,
     nonce: &str,
@@ -53,7 +53,7 @@ pub(crate) async fn verify(
 
 impl Entry {
     /// The result of a request that began at this time or later.
-    async fn loaded_since(&self, time: Instant, app: &App, platform: &PlatformRecord) -> Loaded {
+    async fn loaded_since(&self, time: Instant, app: &Teaching, platform: &PlatformRecord) -> Loaded {
         let mut attempt = self.attempt.lock().await;
         match &*attempt {
             Some((began, loaded)) if *began >= time => return loaded.clone(),
@@ -70,7 +70,7 @@ impl Entry {
     }
 }
 
-async fn load(app: &App, platform: &PlatformRecord) -> Result<Value, RequestError> {
+async fn load(app: &Teaching, platform: &PlatformRecord) -> Result<Value, RequestError> {
     let url = platform.address(&platform.jwks_url).ok_or(RequestError::Address)?;
     Ok(send(request(app, Method::GET, url).await?, SHORT_ANSWER_BYTES_MAX).await?.body)
 }

@@ -16,14 +16,14 @@ use triton_metadata::{
 use triton_records::{CourseRecord, RecordKey};
 
 use super::tool_key::ToolKey;
-use crate::app::App;
+use crate::teaching::Teaching;
 
-pub(crate) async fn find(app: &App, id: PlatformId) -> Result<Stored<PlatformRecord>, ApiError> {
+pub(crate) async fn find(app: &Teaching, id: PlatformId) -> Result<Stored<PlatformRecord>, ApiError> {
     app.accounts.platform(id).await?.ok_or_else(|| ApiError::not_found(format!("There is no platform {id}.")))
 }
 
 /// Checks that a further platform can be connected.
-pub(super) async fn prepare(app: &App) -> Result<(), ApiError> {
+pub(super) async fn prepare(app: &Teaching) -> Result<(), ApiError> {
     if !app.accounts.is_protected().await? {
         return Err(conflict(
             "Launches create accounts, so create the first administrator before you connect a platform.",
@@ -38,7 +38,7 @@ pub(super) async fn prepare(app: &App) -> Result<(), ApiError> {
 
 /// Commits a new platform together with `change`.
 pub(crate) async fn connect(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     new: NewPlatform,
     change: Change,
@@ -60,7 +60,7 @@ pub(crate) async fn connect(
 ///
 /// Its addresses must be the same. Otherwise, anybody with a registration link could replace its keys.
 pub(super) async fn connect_or_renew(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     new: NewPlatform,
     change: Change,
@@ -83,7 +83,7 @@ pub(super) async fn connect_or_renew(
 }
 
 pub(crate) async fn edit(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     id: PlatformId,
     patch: &PlatformPatch,
@@ -101,7 +101,7 @@ pub(crate) async fn edit(
 
 /// The collections of its courses stay, without their members. The platform goes last, so that a failed request can be
 /// repeated. The second pass concerns the courses that were launched meanwhile.
-pub(crate) async fn remove(app: &App, caller: &Identity, id: PlatformId) -> Result<(), ApiError> {
+pub(crate) async fn remove(app: &Teaching, caller: &Identity, id: PlatformId) -> Result<(), ApiError> {
     let platform = find(app, id).await?.value;
     end_courses(app, id).await?;
     app.journal.commit(Change::new().delete(RecordKey::platform(id), Expect::Anything)).await?;
@@ -109,14 +109,14 @@ pub(crate) async fn remove(app: &App, caller: &Identity, id: PlatformId) -> Resu
     end_courses(app, id).await
 }
 
-async fn end_courses(app: &App, id: PlatformId) -> Result<(), ApiError> {
+async fn end_courses(app: &Teaching, id: PlatformId) -> Result<(), ApiError> {
     for (_, course) in app.store.list::<CourseRecord>(&RecordKey::courses_prefix(id), u32::MAX).await? {
         app.accounts.end_course(course.value.collection).await?;
     }
     Ok(())
 }
 
-async fn note(app: &App, caller: &Identity, event: &'static str, platform: &PlatformRecord) {
+async fn note(app: &Teaching, caller: &Identity, event: &'static str, platform: &PlatformRecord) {
     let detail = Some(AuditDetail::new(&platform.name));
     app.accounts.note(caller, vec![NotedChange { detail, ..NotedChange::of_access(event) }]).await;
 }

@@ -19,7 +19,7 @@ use triton_metadata::{
 };
 use triton_records::RecordKey;
 
-use crate::app::App;
+use crate::teaching::Teaching;
 
 const KEPT_FOR: SignedDuration = SignedDuration::from_hours(30 * 24);
 /// The shortest time between two commits of this process for the same reason and platform.
@@ -40,14 +40,14 @@ struct RefusalsRecord {
     expires_at: Timestamp,
 }
 
-pub(crate) async fn all(app: &App) -> Result<Vec<LtiRefusal>, StoreError> {
+pub(crate) async fn all(app: &Teaching) -> Result<Vec<LtiRefusal>, StoreError> {
     let stored = app.store.get::<RefusalsRecord>(&RecordKey::refused_launches()).await?;
     let mut refusals = stored.map(|stored| stored.value.refusals).unwrap_or_default();
     refusals.retain(|refusal| refusal.at + KEPT_FOR > app.now());
     Ok(refusals)
 }
 
-pub(crate) async fn note(app: &App, platform_id: Option<PlatformId>, refusal: &Refusal) {
+pub(crate) async fn note(app: &Teaching, platform_id: Option<PlatformId>, refusal: &Refusal) {
     let mut noted = app.lti.0.noted.0.lock().await;
     noted.retain(|_, at| at.elapsed() < PAUSE);
     let topic = (refusal.reason, platform_id, refusal.deployment.clone());
@@ -69,7 +69,7 @@ pub(crate) async fn note(app: &App, platform_id: Option<PlatformId>, refusal: &R
     }
 }
 
-async fn with(app: &App, new: &LtiRefusal) -> Result<((), Option<Change>), ApiError> {
+async fn with(app: &Teaching, new: &LtiRefusal) -> Result<((), Option<Change>), ApiError> {
     if !app.accounts.is_protected().await? {
         return Ok(((), None));
     }

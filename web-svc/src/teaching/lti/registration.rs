@@ -27,7 +27,7 @@ use super::{
     requests::{RequestError, SHORT_ANSWER_BYTES_MAX, request, send},
     scores,
 };
-use crate::{app::App, library::site};
+use crate::{library::site, teaching::Teaching};
 
 const VALID_FOR: SignedDuration = SignedDuration::from_hours(7 * 24);
 const TOOL: &str = "https://purl.imsglobal.org/spec/lti-tool-configuration";
@@ -53,7 +53,7 @@ pub(crate) struct RegistrationQuery {
 }
 
 /// `origin` is the address of this installation.
-pub(crate) async fn create_link(app: &App, caller: &Identity, origin: &str) -> Result<RegistrationLink, ApiError> {
+pub(crate) async fn create_link(app: &Teaching, caller: &Identity, origin: &str) -> Result<RegistrationLink, ApiError> {
     platforms::prepare(app).await?;
     let (token, expires_at) = (new_secret(), app.now() + VALID_FOR);
     let record = RegistrationLinkRecord { v: 1, created_by: caller.user_id(), expires_at };
@@ -64,7 +64,7 @@ pub(crate) async fn create_link(app: &App, caller: &Identity, origin: &str) -> R
 
 /// Only a successful registration spends the link.
 pub(crate) async fn register(
-    app: &App,
+    app: &Teaching,
     token: &str,
     query: &RegistrationQuery,
     origin: &str,
@@ -95,7 +95,7 @@ pub(crate) async fn register(
 }
 
 /// The maker of a link that works, and the change that spends it.
-async fn open_link(app: &App, token: &str) -> Result<(Identity, Change), Refusal> {
+async fn open_link(app: &Teaching, token: &str) -> Result<(Identity, Change), Refusal> {
     let ended = || Refusal::new("link", "This link was used already, or has expired. Create a new one.");
     let key = RecordKey::registration_link(token);
     let link = app.store.get::<RegistrationLinkRecord>(&key).await?;

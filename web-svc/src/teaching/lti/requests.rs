@@ -17,7 +17,7 @@ use triton_http::{ApiError, error_chain};
 use url::{Url, form_urlencoded};
 
 use super::tool_key::ToolKey;
-use crate::app::App;
+use crate::teaching::Teaching;
 
 /// Moodle needs a while for the members of a large course.
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -99,7 +99,7 @@ impl From<reqwest::Error> for RequestError {
     }
 }
 
-pub(super) async fn request(app: &App, method: Method, url: Url) -> Result<RequestBuilder, RequestError> {
+pub(super) async fn request(app: &Teaching, method: Method, url: Url) -> Result<RequestBuilder, RequestError> {
     let is_local = PlatformRecord::is_local(&url);
     let build = || async {
         // Canvas refuses requests without a name. A redirect could lead into the operator's network.
@@ -131,7 +131,7 @@ pub(super) async fn send(request: RequestBuilder, bytes_max: usize) -> Result<An
 
 /// Sends a request to a service of a platform.
 pub(super) async fn send_with_token(
-    app: &App,
+    app: &Teaching,
     (platform, scope): (&PlatformRecord, &'static str),
     request: RequestBuilder,
     bytes_max: usize,
@@ -152,7 +152,7 @@ pub(super) async fn send_with_token(
     answer
 }
 
-async fn new_token(app: &App, platform: &PlatformRecord, scope: &str) -> Result<(String, Instant), RequestError> {
+async fn new_token(app: &Teaching, platform: &PlatformRecord, scope: &str) -> Result<(String, Instant), RequestError> {
     let PlatformRecord { client_id, token_url, .. } = platform;
     let claims = json!({"iss": client_id, "sub": client_id, "aud": token_url, "jti": uuid::Uuid::new_v4()});
     let assertion =

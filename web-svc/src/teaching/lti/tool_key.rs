@@ -18,7 +18,7 @@ use triton_http::ApiError;
 use triton_metadata::journal::{Change, Expect, decide};
 use triton_records::RecordKey;
 
-use crate::app::App;
+use crate::teaching::Teaching;
 
 const BITS: u32 = 2048;
 const VALID_SECONDS: i64 = 300;
@@ -35,13 +35,13 @@ struct ToolKeyRecord {
 }
 
 impl ToolKey {
-    pub(crate) async fn existing(app: &App) -> Result<Option<Self>, ApiError> {
+    pub(crate) async fn existing(app: &Teaching) -> Result<Option<Self>, ApiError> {
         let Some(stored) = app.store.get::<ToolKeyRecord>(&RecordKey::tool_key()).await? else { return Ok(None) };
         Rsa::private_key_from_pem(stored.value.pem.as_bytes()).map(|key| Some(Self(key))).map_err(ApiError::internal)
     }
 
     /// The first call of an installation creates the key.
-    pub(crate) async fn of(app: &App) -> Result<Self, ApiError> {
+    pub(crate) async fn of(app: &Teaching) -> Result<Self, ApiError> {
         decide(&*app.journal, || async {
             if let Some(key) = Self::existing(app).await? {
                 return Ok((key, None));

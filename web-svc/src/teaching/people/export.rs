@@ -17,12 +17,11 @@ use triton_metadata::store::{StoreError, Stored};
 use triton_records::{CollectionRecord, RecordKey};
 
 use crate::{
-    app::App,
     library::{
         access::{loan_view::shown_id, visible_video},
         videos::watch_positions,
     },
-    teaching::{comments, statistics::attendance},
+    teaching::{Teaching, comments, statistics::attendance},
 };
 
 /// The number of records that are in memory at once.
@@ -32,7 +31,7 @@ type Item = Map<String, Value>;
 
 /// The names and contents of the JSON files about a person. Each has a list, and empty ones are left out.
 pub(crate) async fn documents(
-    app: &App,
+    app: &Teaching,
     user: UserRecord,
     with_history: bool,
 ) -> Result<Vec<(String, Vec<u8>)>, ApiError> {
@@ -61,7 +60,7 @@ pub(crate) fn identity_of(user: UserRecord) -> Identity {
 }
 
 struct Export<'a> {
-    app: &'a App,
+    app: &'a Teaching,
     id: UserId,
     person: Identity,
     /// The items of each file, as text.

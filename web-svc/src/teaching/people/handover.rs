@@ -21,17 +21,17 @@ use triton_records::{LinkRecord, RecordKey, Task, VideoRecord};
 
 use super::{removal, tasks};
 use crate::{
-    app::App,
     library::{
         collections::{self, loans, people},
         streams,
         videos::details::Edit,
     },
+    teaching::Teaching,
 };
 
 /// A person whose belongings an administrator manages.
 pub(crate) struct Leaver<'a> {
-    app: &'a App,
+    app: &'a Teaching,
     caller: &'a Identity,
     id: UserId,
     /// True if the heir has all rights of this account, and so keeps all its links.
@@ -54,14 +54,14 @@ struct Keepers {
 }
 
 impl<'a> Leaver<'a> {
-    pub(crate) async fn find(app: &'a App, caller: &'a Identity, id: UserId) -> Result<Self, ApiError> {
+    pub(crate) async fn find(app: &'a Teaching, caller: &'a Identity, id: UserId) -> Result<Self, ApiError> {
         caller.require_admin()?;
         app.accounts.user(id).await?.ok_or_else(|| ApiError::not_found(format!("There is no person {id}.")))?;
         Ok(Self { app, caller, id, heir_is_same_person: false })
     }
 
     /// A person who moves their belongings to their other account.
-    pub(crate) fn oneself(app: &'a App, caller: &'a Identity, id: UserId) -> Self {
+    pub(crate) fn oneself(app: &'a Teaching, caller: &'a Identity, id: UserId) -> Self {
         Self { app, caller, id, heir_is_same_person: true }
     }
 

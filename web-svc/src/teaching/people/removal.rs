@@ -13,22 +13,22 @@ use triton_records::{Task, VideoRecord};
 
 use super::tasks;
 use crate::{
-    app::App,
     ingest::{
         live,
         uploads::tus::{self, TusError},
     },
     library::{access::Permit, videos::lifecycle::deletion},
+    teaching::Teaching,
 };
 
-pub(crate) async fn remove(app: &App, caller: &Identity, id: UserId, removal: Removal) -> Result<(), ApiError> {
+pub(crate) async fn remove(app: &Teaching, caller: &Identity, id: UserId, removal: Removal) -> Result<(), ApiError> {
     caller.require_admin()?;
     tasks::run(app, caller, Task::Removal { person: id, removal }).await
 }
 
 /// The mark keeps the person's loans until the account is deleted, so that they can spare videos from the trash.
 pub(super) async fn disable_and_delete(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     id: UserId,
     removal: Removal,
@@ -54,7 +54,7 @@ pub(super) async fn disable_and_delete(
 }
 
 /// The numbers of uploaded and of handed-in videos that a removal would put into the trash.
-pub(crate) async fn count_for_trash(app: &App, person: UserId) -> Result<(usize, usize), StoreError> {
+pub(crate) async fn count_for_trash(app: &Teaching, person: UserId) -> Result<(usize, usize), StoreError> {
     let (mut uploaded, mut handed_in) = (0, 0);
     for id in app.store.videos_made_by(person).await? {
         match for_trash(app, person, id).await?.filter(|video| video.check_received().is_ok()) {
@@ -67,7 +67,7 @@ pub(crate) async fn count_for_trash(app: &App, person: UserId) -> Result<(usize,
 }
 
 /// The video, if it goes to the trash with this person. Every rule that spares a video belongs here.
-async fn for_trash(app: &App, person: UserId, id: VideoId) -> Result<Option<VideoRecord>, StoreError> {
+async fn for_trash(app: &Teaching, person: UserId, id: VideoId) -> Result<Option<VideoRecord>, StoreError> {
     let Some(video) = app.store.video(id).await?.map(|video| video.value) else { return Ok(None) };
     // A hand-in is the work of its sender, although the recipient owns it.
     let maker = video.hand_in.as_ref().map_or(video.access.owner, |hand_in| hand_in.sender);
@@ -75,7 +75,7 @@ async fn for_trash(app: &App, person: UserId, id: VideoId) -> Result<Option<Vide
 }
 
 /// Returns true if the video has gone to the trash.
-async fn trash(app: &App, caller: &Identity, person: UserId, id: VideoId) -> Result<bool, ApiError> {
+async fn trash(app: &Teaching, caller: &Identity, person: UserId, id: VideoId) -> Result<bool, ApiError> {
     let Some(video) = for_trash(app, person, id).await? else { return Ok(false) };
     if video.is_on_air() {
         live::end_and_wait(app, id).await?;

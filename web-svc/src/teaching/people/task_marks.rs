@@ -16,7 +16,7 @@ use triton_metadata::{
 use triton_records::{RecordKey, Task, TaskRecord};
 use uuid::Uuid;
 
-use crate::app::App;
+use crate::teaching::Teaching;
 
 /// After an outage, the caller has this time from the start of a task to repeat or cancel it.
 const RETRY_AFTER: Duration = Duration::from_secs(60);
@@ -29,14 +29,14 @@ pub(crate) struct HeldMarks(Arc<Mutex<HashSet<RecordKey>>>);
 
 /// The right to run a task. Dropping it leaves the mark for the next runner.
 pub(super) struct HeldMark<'a> {
-    app: &'a App,
+    app: &'a Teaching,
     pub(super) key: RecordKey,
     pub(super) record: TaskRecord,
     revision: Revision,
 }
 
 /// The marks of a queue in the order of their commits, which is the same for all web services.
-pub(super) async fn in_order(app: &App, queue: &str) -> Result<Vec<Mark>, StoreError> {
+pub(super) async fn in_order(app: &Teaching, queue: &str) -> Result<Vec<Mark>, StoreError> {
     let mut marks = app.store.list::<TaskRecord>(queue, u32::MAX).await?;
     marks.sort_by_key(|(_, mark)| (!mark.value.is_resumed, mark.revision));
     Ok(marks)
@@ -44,7 +44,7 @@ pub(super) async fn in_order(app: &App, queue: &str) -> Result<Vec<Mark>, StoreE
 
 impl<'a> HeldMark<'a> {
     /// Adds a task to the end of its queue.
-    pub(super) async fn add(app: &'a App, caller: &Identity, task: Task) -> Result<Self, ApiError> {
+    pub(super) async fn add(app: &'a Teaching, caller: &Identity, task: Task) -> Result<Self, ApiError> {
         // The mark must not revive loans that have lapsed before it.
         end_lapsed_loans(app, &task).await?;
         let key = RecordKey::task(&task, &Uuid::now_v7().simple().to_string());
@@ -65,7 +65,11 @@ impl<'a> HeldMark<'a> {
     /// Takes the first mark of a queue, unless it has a runner.
     ///
     /// A live process of version 0.4.0 may have dropped its task, so it keeps the mark only for `patience`.
-    pub(super) async fn take_over(app: &'a App, mark: Mark, patience: Duration) -> Result<Option<Self>, JournalError> {
+    pub(super) async fn take_over(
+        app: &'a Teaching,
+        mark: Mark,
+        patience: Duration,
+    ) -> Result<Option<Self>, JournalError> {
         let (key, Stored { value: record, revision }) = mark;
         let is_left_to_process = if record.outlives_request {
             *record.process != *app.process_id || app.now() < record.began_at + patience.min(RETRY_AFTER)
@@ -114,7 +118,7 @@ fn unless_taken<T>(result: Result<T, JournalError>) -> Result<Option<T>, Journal
     }
 }
 
-async fn end_lapsed_loans(app: &App, task: &Task) -> Result<(), ApiError> {
+async fn end_lapsed_loans(app: &Teaching, task: &Task) -> Result<(), ApiError> {
     let Some(leaver) = task.leaver() else { return Ok(()) };
     app.accounts.end_unentitled_loans(LoanScope::By(leaver)).await
 }

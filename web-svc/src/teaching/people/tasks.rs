@@ -27,7 +27,7 @@ use super::{
     task_marks::{HeldMark, in_order},
     year_end,
 };
-use crate::app::App;
+use crate::teaching::Teaching;
 
 const ROUND_INTERVAL: Duration = Duration::from_secs(10);
 /// The longest wait for earlier tasks.
@@ -37,20 +37,20 @@ const RUNNER_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 const OPERATOR: Identity = Identity::Operator { is_signed: true };
 
 /// Runs a task after the earlier ones of its queue. It continues if the future is dropped.
-pub(super) fn run(app: &App, caller: &Identity, task: Task) -> BoxFuture<'static, Result<(), ApiError>> {
+pub(super) fn run(app: &Teaching, caller: &Identity, task: Task) -> BoxFuture<'static, Result<(), ApiError>> {
     let running = app.tasks.spawn(run_in_order(app.clone(), caller.clone(), task).in_current_span().boxed());
     async { running.await.map_err(ApiError::internal)? }.boxed()
 }
 
 /// Returns true if the person may still have videos that were meant for an heir.
-pub(super) async fn has_stopped_handover(app: &App, person: UserId) -> Result<bool, StoreError> {
+pub(super) async fn has_stopped_handover(app: &Teaching, person: UserId) -> Result<bool, StoreError> {
     let stopped = app.store.get::<TaskRecord>(&RecordKey::stopped_task(person)).await?;
     Ok(stopped.is_some_and(
         |stopped| matches!(stopped.value.task, Task::Handover { handover, .. } if handover.owner.is_some()),
     ))
 }
 
-async fn run_in_order(app: App, caller: Identity, task: Task) -> Result<(), ApiError> {
+async fn run_in_order(app: Teaching, caller: Identity, task: Task) -> Result<(), ApiError> {
     let is_repeated = in_order(&app, &task.queue()).await?.iter().any(|(_, mark)| mark.value.task == task);
     let mark = HeldMark::add(&app, &caller, task).await?;
     if let Err(error) = finish_earlier(&app, &mark).await {
@@ -65,7 +65,7 @@ async fn run_in_order(app: App, caller: Identity, task: Task) -> Result<(), ApiE
 }
 
 /// Waits until this mark is the first of its queue, and runs the earlier tasks that have no runner.
-async fn finish_earlier(app: &App, own: &HeldMark<'_>) -> Result<(), ApiError> {
+async fn finish_earlier(app: &Teaching, own: &HeldMark<'_>) -> Result<(), ApiError> {
     let queue = own.record.task.queue();
     let mut changes = app.store.subscribe();
     while let Some(first) = in_order(app, &queue).await?.into_iter().next() {
@@ -86,7 +86,7 @@ async fn finish_earlier(app: &App, own: &HeldMark<'_>) -> Result<(), ApiError> {
 }
 
 /// Does the work, and ends the mark. After an outage, the mark stays for the next attempt.
-async fn finish(app: &App, caller: &Identity, mark: HeldMark<'_>) -> Result<(), ApiError> {
+async fn finish(app: &Teaching, caller: &Identity, mark: HeldMark<'_>) -> Result<(), ApiError> {
     let TaskRecord { task, is_resumed, .. } = &mark.record;
     let result = work(app, caller, task).boxed().await;
     let mut change = Change::new();
@@ -106,7 +106,7 @@ async fn finish(app: &App, caller: &Identity, mark: HeldMark<'_>) -> Result<(), 
     result
 }
 
-async fn work(app: &App, caller: &Identity, task: &Task) -> Result<(), ApiError> {
+async fn work(app: &Teaching, caller: &Identity, task: &Task) -> Result<(), ApiError> {
     match task {
         Task::Handover { person, handover } if caller.user_id() == Some(*person) && !caller.is_admin() => {
             Leaver::oneself(app, caller, *person).pass_everything(handover).await
@@ -121,7 +121,7 @@ async fn work(app: &App, caller: &Identity, task: &Task) -> Result<(), ApiError>
 }
 
 /// Acts with the rights that the caller has now. It fails only during an outage.
-async fn resume(app: &App, mark: HeldMark<'_>) -> Result<(), ApiError> {
+async fn resume(app: &Teaching, mark: HeldMark<'_>) -> Result<(), ApiError> {
     let TaskRecord { task, by, .. } = &mark.record;
     if !has_work_left(app, task).await? {
         tracing::info!(?task, "an interrupted task ends: its person is gone, or their account is not disabled");
@@ -138,14 +138,14 @@ async fn resume(app: &App, mark: HeldMark<'_>) -> Result<(), ApiError> {
 }
 
 /// A removal counts only while the account is disabled. Otherwise it has not begun, or somebody has cancelled it.
-async fn has_work_left(app: &App, task: &Task) -> Result<bool, StoreError> {
+async fn has_work_left(app: &Teaching, task: &Task) -> Result<bool, StoreError> {
     let Some(person) = task.leaver() else { return Ok(true) };
     let is_removal = matches!(task, Task::Removal { .. });
     Ok(app.accounts.user(person).await?.is_some_and(|user| user.disabled || !is_removal))
 }
 
 /// A handover of links alone leaves the videos with the person, so it only makes up for another one of its kind.
-async fn replaces_stopped(app: &App, person: UserId, task: &Task) -> Result<bool, StoreError> {
+async fn replaces_stopped(app: &Teaching, person: UserId, task: &Task) -> Result<bool, StoreError> {
     let is_for_links = |task: &Task| matches!(task, Task::Handover { handover, .. } if handover.owner.is_none());
     let stopped = app.store.get::<TaskRecord>(&RecordKey::stopped_task(person)).await?;
     Ok(!is_for_links(task) || stopped.is_some_and(|stopped| is_for_links(&stopped.value.task)))
@@ -157,7 +157,7 @@ fn is_outage(error: &ApiError) -> bool {
 
 /// Finishes the tasks that have no runner. Every web service runs this, because only it knows which of its own have none.
 pub(crate) struct InterruptedTasks {
-    app: App,
+    app: Teaching,
     has_started: bool,
 }
 
@@ -178,12 +178,12 @@ impl BackgroundWork for InterruptedTasks {
 }
 
 impl InterruptedTasks {
-    pub(crate) fn new(app: App) -> Self {
+    pub(crate) fn new(app: Teaching) -> Self {
         Self { app, has_started: false }
     }
 }
 
-async fn round(app: &App) -> Result<(), ApiError> {
+async fn round(app: &Teaching) -> Result<(), ApiError> {
     for (key, stopped) in app.store.list::<TaskRecord>(RecordKey::STOPPED_TASKS_PREFIX, u32::MAX).await? {
         if !has_work_left(app, &stopped.value.task).await? {
             app.journal.commit(Change::new().delete(key, Expect::At(stopped.revision))).await?;

@@ -18,18 +18,18 @@ use triton_metadata::store::Stored;
 use triton_records::Task;
 
 use super::{handover::Leaver, removal, tasks};
-use crate::{app::App, library::collections};
+use crate::{library::collections, teaching::Teaching};
 
 /// The number of conflicts in a row after which a runner gives up. Concurrent runners get in each other's way.
 const CONFLICTS_MAX: u32 = 3;
 
 /// Runs the remaining steps, also if the client disconnects.
-pub(crate) async fn finish(app: &App, caller: Identity) -> Result<YearRun, ApiError> {
+pub(crate) async fn finish(app: &Teaching, caller: Identity) -> Result<YearRun, ApiError> {
     tasks::run(app, &caller, Task::YearEnd).await?;
     Ok(last(app).await?.value.view())
 }
 
-pub(super) async fn run_steps(app: &App, caller: &Identity) -> Result<(), ApiError> {
+pub(super) async fn run_steps(app: &Teaching, caller: &Identity) -> Result<(), ApiError> {
     caller.require_admin()?;
     let (mut run, mut conflicts) = (last(app).await?, 0);
     while let Some(step) = run.value.next_step() {
@@ -53,12 +53,12 @@ pub(super) async fn run_steps(app: &App, caller: &Identity) -> Result<(), ApiErr
     Ok(())
 }
 
-async fn last(app: &App) -> Result<Stored<YearRecord>, ApiError> {
+async fn last(app: &Teaching) -> Result<Stored<YearRecord>, ApiError> {
     let last = app.accounts.last_year_end().await?;
     last.ok_or_else(|| ApiError::new(ProblemType::Conflict, "No end of the year has begun."))
 }
 
-async fn run_step(app: &App, caller: &Identity, run: &Stored<YearRecord>, step: &Step) -> Result<(), ApiError> {
+async fn run_step(app: &Teaching, caller: &Identity, run: &Stored<YearRecord>, step: &Step) -> Result<(), ApiError> {
     match step {
         Step::Leavers { ids, heir, removal } => {
             for id in ids {
@@ -84,7 +84,7 @@ async fn run_step(app: &App, caller: &Identity, run: &Stored<YearRecord>, step: 
 }
 
 async fn dismiss(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     id: UserId,
     heir: UserId,
@@ -105,7 +105,7 @@ async fn dismiss(
     }
 }
 
-async fn archive(app: &App, caller: &Identity, id: CollectionId) -> Result<(), ApiError> {
+async fn archive(app: &Teaching, caller: &Identity, id: CollectionId) -> Result<(), ApiError> {
     if app.store.collection(id).await?.is_some_and(|collection| !collection.value.is_archived) {
         let patch = CollectionPatch { archived: Some(true), ..CollectionPatch::default() };
         collections::edit(app, caller, id, &patch).await?;

@@ -19,7 +19,7 @@ use triton_metadata::{
 use triton_records::{Deflated, OutboxRecord, RecordKey};
 
 use super::{Counters, attendance::AttendanceRecord, grades::GradeRecord, pending::Addition, today};
-use crate::{app::App, teaching::lti::scores};
+use crate::teaching::{Teaching, lti::scores};
 
 /// The shortest pause between two rounds.
 const PAUSE_MIN: Duration = Duration::from_secs(10);
@@ -35,7 +35,7 @@ const ADDITION_OPS_MAX: usize = 3;
 const PROGRESS_KEPT: SignedDuration = SignedDuration::from_hours(7 * 24);
 
 /// Commits the reports of this process until `stop`, and then the rest.
-pub(crate) async fn commit_until(app: App, stop: CancellationToken) {
+pub(crate) async fn commit_until(app: Teaching, stop: CancellationToken) {
     metrics::counter!("triton_statistics_commits_total").increment(0);
     let mut committer = Committer { app, queue: VecDeque::new(), done: 0, commits: 0 };
     background::run(&mut committer, stop).await;
@@ -54,7 +54,7 @@ struct ProgressRecord {
 }
 
 struct Committer {
-    app: App,
+    app: Teaching,
     /// The additions that are not known to be committed.
     queue: VecDeque<Addition>,
     /// The number of additions that have left the queue.

@@ -14,7 +14,7 @@ use triton_http::ApiError;
 use triton_records::{RecordKey, VideoRecord};
 
 use super::{Played, attendance};
-use crate::app::App;
+use crate::teaching::Teaching;
 
 /// The time for which a record is kept after its last change. The platform keeps the score.
 const KEPT_FOR: SignedDuration = SignedDuration::from_hours(400 * 24);
@@ -144,7 +144,7 @@ impl GradeRecord {
     }
 
     /// Adds the reports that wait for their commit in this process.
-    pub(crate) fn add_pending(&mut self, app: &App, person: UserId) {
+    pub(crate) fn add_pending(&mut self, app: &Teaching, person: UserId) {
         if let Some(pending) = app.reports.pending.grade(&self.key(person)) {
             self.add(&pending);
         }
@@ -153,7 +153,7 @@ impl GradeRecord {
 
 /// Records a report of a learner who may watch the video, for each of these columns.
 pub(crate) fn record(
-    app: &App,
+    app: &Teaching,
     person: UserId,
     grades: &[GradeRecord],
     video: &VideoRecord,

@@ -17,7 +17,7 @@ use triton_metadata::{
 use triton_records::{Deflated, RecordKey};
 
 use super::{Counters, attendance::AttendanceRecord, today};
-use crate::app::App;
+use crate::teaching::Teaching;
 
 /// The time from the election of a leader to its first round.
 const FIRST_PAUSE: Duration = Duration::from_secs(60);
@@ -29,7 +29,7 @@ const CHANGE_PAUSE: Duration = Duration::from_secs(2);
 
 /// Only the leader runs this.
 pub(crate) struct Sweeper {
-    app: App,
+    app: Teaching,
     pause: Duration,
 }
 
@@ -60,7 +60,7 @@ impl BackgroundWork for Sweeper {
 }
 
 impl Sweeper {
-    pub(crate) fn new(app: App) -> Self {
+    pub(crate) fn new(app: Teaching) -> Self {
         Self { app, pause: FIRST_PAUSE }
     }
 

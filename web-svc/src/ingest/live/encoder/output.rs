@@ -19,9 +19,11 @@ use triton_records::{BroadcastEvent, BroadcastRecord};
 
 use super::rhythm::Rhythm;
 use crate::{
-    app::App,
     base::lock,
-    ingest::live::{commit, run::Run},
+    ingest::{
+        Ingest,
+        live::{commit, run::Run},
+    },
     library::live::stored_segments::{read_place, read_segment},
 };
 
@@ -39,7 +41,7 @@ const LAG_MAX: Duration = Duration::from_millis(2600);
 const FILLERS_MAX: u32 = 180;
 
 pub(in crate::ingest::live) struct Output {
-    app: App,
+    app: Ingest,
     id: VideoId,
     broadcast: BroadcastRecord,
     /// Locked while a segment is stored, because a key must never get two contents.
@@ -61,7 +63,7 @@ struct State {
 }
 
 impl Output {
-    pub(in crate::ingest::live) fn new(app: &App, id: VideoId, broadcast: &BroadcastRecord) -> Self {
+    pub(in crate::ingest::live) fn new(app: &Ingest, id: VideoId, broadcast: &BroadcastRecord) -> Self {
         let captions = broadcast.has_captions().then(RollingCaptions::default).into();
         Self { app: app.clone(), id, broadcast: broadcast.clone(), state: Mutex::default(), captions }
     }

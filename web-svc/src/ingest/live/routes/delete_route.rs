@@ -11,9 +11,8 @@ use triton_metadata::store::Stored;
 use triton_records::VideoRecord;
 
 use crate::{
-    app::App,
     base::http::etag::Precondition,
-    ingest::live::end_and_wait,
+    ingest::{Ingest, live::end_and_wait},
     library::{
         access::{Authorized, ManageDeleted, Permit},
         videos::{lifecycle::deletion, not_found},
@@ -38,7 +37,7 @@ use crate::{
     )
 )]
 pub(super) async fn delete(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     Authorized { permit, video, caller, .. }: Authorized<ManageDeleted>,
     Query(query): Query<DeleteQuery>,
     precondition: Precondition,

@@ -27,15 +27,14 @@ use triton_records::VideoRecord;
 use utoipa_axum::router::OpenApiRouter;
 
 use crate::{
-    app::App,
-    ingest::live,
+    ingest::{Ingest, live},
     library::{
         access::{Authorized, Manage, view},
         videos::routes::posters::read_body,
     },
 };
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Ingest> {
     OpenApiRouter::new()
         .routes(routes!(begin))
         .routes(routes!(put_slice))
@@ -58,7 +57,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         (status = 507, description = "The owner's space is full."),
     )
 )]
-async fn begin(State(app): State<App>, caller: Identity, request: Request) -> Result<impl IntoResponse, ApiError> {
+async fn begin(State(app): State<Ingest>, caller: Identity, request: Request) -> Result<impl IntoResponse, ApiError> {
     caller.require_upload()?;
     let Json(new) = <Json<NewBroadcast> as axum::extract::FromRequest<()>>::from_request(request, &()).await?;
     let record = live::begin(&app, &caller, new).await?;
@@ -92,7 +91,7 @@ struct SlicePath {
     )
 )]
 async fn put_slice(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     Authorized { permit, .. }: Authorized<Manage>,
     Path(SlicePath { number }): Path<SlicePath>,
     request: Request,
@@ -111,7 +110,7 @@ async fn put_slice(
     )
 )]
 async fn status(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     Authorized { video, .. }: Authorized<Manage>,
 ) -> Result<Json<LiveStatus>, ApiError> {
     status_of(&app, &video.value).await
@@ -128,7 +127,7 @@ async fn status(
     )
 )]
 async fn edit(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     Authorized { permit, video, .. }: Authorized<Manage>,
     Json(patch): Json<BroadcastPatch>,
 ) -> Result<Json<LiveStatus>, ApiError> {
@@ -138,7 +137,7 @@ async fn edit(
     }
 }
 
-async fn status_of(app: &App, video: &VideoRecord) -> Result<Json<LiveStatus>, ApiError> {
+async fn status_of(app: &Ingest, video: &VideoRecord) -> Result<Json<LiveStatus>, ApiError> {
     let broadcast = video.broadcast.as_ref();
     let broadcast = broadcast.ok_or_else(|| ApiError::new(ProblemType::Conflict, "The video is not a broadcast."))?;
     Ok(Json(live::status(app, video.id, broadcast).await?))
@@ -157,7 +156,7 @@ async fn status_of(app: &App, video: &VideoRecord) -> Result<Json<LiveStatus>, A
     )
 )]
 async fn end(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
 ) -> Result<Json<Video>, ApiError> {
     let record = live::end_and_wait(&app, permit.id()).await?;

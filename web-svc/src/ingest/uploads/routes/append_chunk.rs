@@ -23,11 +23,13 @@ use triton_records::UploadRecord;
 
 use super::tus_headers::{bytes, checksum, is_chunk, progress, upload_id, wrong_content_type};
 use crate::{
-    app::App,
     base::http::shared_body,
-    ingest::uploads::{
-        own_upload::OwnUpload,
-        tus::{self, Chunk, TusError},
+    ingest::{
+        Ingest,
+        uploads::{
+            own_upload::OwnUpload,
+            tus::{self, Chunk, TusError},
+        },
     },
 };
 
@@ -66,7 +68,7 @@ use crate::{
     )
 )]
 pub(super) async fn append_upload(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     caller: Identity,
     Path(id): Path<String>,
     request: Request,
@@ -110,7 +112,7 @@ pub(super) fn chunk(headers: &HeaderMap, offset: u64, rest: shared_body::SharedB
 }
 
 /// Appends a chunk. If it is refused, the rest of the body is read, so that the client receives the error.
-pub(super) async fn append(app: &App, id: VideoId, chunk: Chunk) -> Result<UploadRecord, TusError> {
+pub(super) async fn append(app: &Ingest, id: VideoId, chunk: Chunk) -> Result<UploadRecord, TusError> {
     let rest = chunk.body.clone();
     let received = tus::receive(app, id, chunk).await;
     if received.as_ref().is_err_and(TusError::should_drain_body) {

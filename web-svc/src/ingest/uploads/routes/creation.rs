@@ -29,12 +29,14 @@ use super::{
     tus_headers::{bytes, concat, is_chunk, location, progress, text, wrong_content_type},
 };
 use crate::{
-    app::App,
     base::http::shared_body,
-    ingest::uploads::{
-        Uploader,
-        own_upload::hand_in_token,
-        tus::{self, Chunk, NewUpload, TusError},
+    ingest::{
+        Ingest,
+        uploads::{
+            Uploader,
+            own_upload::hand_in_token,
+            tus::{self, Chunk, NewUpload, TusError},
+        },
     },
     library::{collections::entries, links::hand_ins},
 };
@@ -87,7 +89,7 @@ const WORK_WAIT_MAX: Duration = Duration::from_secs(20);
     )
 )]
 pub(super) async fn create_upload(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     caller: Identity,
     query: Result<Query<UploadQuery>, ApiError>,
     request: Request,
@@ -123,7 +125,7 @@ pub(super) async fn create_upload(
 
 /// Reads the new upload from the request, with its first bytes if there are any.
 async fn new_upload(
-    app: &App,
+    app: &Ingest,
     caller: Identity,
     headers: &HeaderMap,
     query: Result<Query<UploadQuery>, ApiError>,
@@ -175,7 +177,7 @@ fn length(headers: &HeaderMap, kind: UploadKind) -> Result<Option<u64>, ApiError
 }
 
 /// Runs the first step of a new upload: joins its pieces, appends its first bytes, or examines an empty file.
-async fn begin(app: &App, record: UploadRecord, chunk: Option<Chunk>) -> Result<UploadRecord, TusError> {
+async fn begin(app: &Ingest, record: UploadRecord, chunk: Option<Chunk>) -> Result<UploadRecord, TusError> {
     if record.kind == UploadKind::Final {
         if let Ok(joined) = timeout(WORK_WAIT_MAX, tus::join(app, record.id)).await {
             joined?;
@@ -190,7 +192,7 @@ async fn begin(app: &App, record: UploadRecord, chunk: Option<Chunk>) -> Result<
     Ok(record)
 }
 
-async fn discard(app: &App, id: VideoId) {
+async fn discard(app: &Ingest, id: VideoId) {
     match tus::end(app, id, None).await {
         // Keep a video that is already queued, even though the client does not know of it.
         Ok(()) | Err(TusError::Finished) => {}

@@ -22,9 +22,8 @@ use triton_records::Event;
 
 use super::form_routes::receive_form;
 use crate::{
-    app::App,
     base::http::etag::Tagged,
-    ingest::uploads::replacement,
+    ingest::{Ingest, uploads::replacement},
     library::{
         access::{Authorized, Manage, Permit, tagged, view},
         videos::lifecycle,
@@ -54,7 +53,7 @@ pub(super) struct FormerFile {
     )
 )]
 pub(super) async fn put(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     authorized: Result<Authorized<Manage>, ApiError>,
     request: Request,
 ) -> Result<(StatusCode, Json<Video>), ApiError> {
@@ -81,7 +80,7 @@ pub(super) async fn put(
     )
 )]
 pub(super) async fn cancel(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
 ) -> Result<Tagged, ApiError> {
     tagged(&app, &caller, &Box::pin(replacement::cancel(&app, &permit, Event::ReplacementCancelled)).await?).await
@@ -101,7 +100,7 @@ pub(super) async fn cancel(
     )
 )]
 pub(super) async fn restore_former(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
     Path(FormerFile { file }): Path<FormerFile>,
 ) -> Result<Tagged, ApiError> {
@@ -122,7 +121,7 @@ pub(super) async fn restore_former(
     )
 )]
 pub(super) async fn delete_former(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     Authorized { permit, video, caller, .. }: Authorized<Manage>,
     Path(FormerFile { file }): Path<FormerFile>,
 ) -> Result<Tagged, ApiError> {

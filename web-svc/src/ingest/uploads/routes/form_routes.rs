@@ -20,9 +20,11 @@ use triton_http::{
 use triton_records::VideoRecord;
 
 use crate::{
-    app::App,
     base::http::shared_body,
-    ingest::uploads::{self, SizeLimit, Uploader, multipart::Form, upload_form},
+    ingest::{
+        Ingest,
+        uploads::{self, SizeLimit, Uploader, multipart::Form, upload_form},
+    },
     library::{
         access::{Authorized, Manage, view},
         videos::{duplicates, lifecycle::queue_limit::check_queue},
@@ -50,7 +52,7 @@ use crate::{
     )
 )]
 pub(super) async fn create(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     caller: Identity,
     query: Result<Query<UploadQuery>, ApiError>,
     request: Request,
@@ -64,7 +66,7 @@ pub(super) async fn create(
 
 /// Stores the file of a form. `target` has the details in the address, and the video whose file it replaces.
 pub(super) async fn receive_form(
-    app: &App,
+    app: &Ingest,
     caller: &Identity,
     target: Result<(UploadQuery, Option<VideoId>), ApiError>,
     request: Request,
@@ -110,7 +112,7 @@ async fn open_form(limit: SizeLimit, request: Request) -> Result<(Form, shared_b
     )
 )]
 pub(super) async fn retry(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
 ) -> Result<(StatusCode, Json<Video>), ApiError> {
     check_queue(&app, &caller).await?;

@@ -10,8 +10,7 @@ use triton_http::{
 };
 
 use crate::{
-    app::App,
-    ingest::uploads::bytes_left_for_hand_in,
+    ingest::{Ingest, uploads::bytes_left_for_hand_in},
     library::links::{assignments, hand_ins},
 };
 
@@ -27,7 +26,7 @@ use crate::{
     )
 )]
 pub(super) async fn open(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     caller: Identity,
     Path(token): Path<String>,
 ) -> Result<Json<OpenHandInLink>, ApiError> {

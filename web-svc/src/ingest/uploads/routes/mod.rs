@@ -15,12 +15,12 @@ use axum::{middleware, routing::MethodRouter};
 use triton_http::routes;
 use utoipa_axum::router::{OpenApiRouter, UtoipaMethodRouterExt as _};
 
-use crate::app::App;
+use crate::ingest::Ingest;
 
 pub(crate) use tus_protocol::with_method_override;
 
 /// The routes.
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Ingest> {
     OpenApiRouter::new()
         .routes(routes!(creation::create_upload, tus_protocol::describe_uploads).map(with_version_check))
         .routes(
@@ -42,6 +42,6 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
 }
 
 /// Checks the protocol version of each request, and adds it to the response. Does not apply to unknown methods.
-fn with_version_check(methods: MethodRouter<App>) -> MethodRouter<App> {
+fn with_version_check(methods: MethodRouter<Ingest>) -> MethodRouter<Ingest> {
     methods.route_layer(middleware::from_fn(tus_protocol::check_version))
 }

@@ -18,7 +18,7 @@ use triton_http::{
 };
 
 use super::tus_headers::upload_id;
-use crate::app::App;
+use crate::ingest::Ingest;
 
 /// Refuses other versions of the protocol, and adds the supported version to every response.
 pub(super) async fn check_version(request: Request, next: Next) -> Response {
@@ -47,7 +47,7 @@ pub(super) async fn check_version(request: Request, next: Next) -> Response {
                 ("tus-max-size" = u64, description = "The maximum length of an upload in bytes."),
                 ("tus-checksum-algorithm" = String, description = "The supported algorithms for `Upload-Checksum`."))))
 )]
-pub(super) async fn describe_uploads(State(app): State<App>) -> impl IntoResponse {
+pub(super) async fn describe_uploads(State(app): State<Ingest>) -> impl IntoResponse {
     let headers = [
         (header::TUS_VERSION, TUS_VERSION.to_owned()),
         (header::TUS_EXTENSION, TUS_EXTENSIONS.to_owned()),
@@ -63,7 +63,10 @@ pub(super) async fn describe_uploads(State(app): State<App>) -> impl IntoRespons
     params(("id" = VideoId, Path, description = "The id of the upload.")),
     responses((status = 204, description = "The headers are the same as for all uploads together."))
 )]
-pub(super) async fn describe_upload(state: State<App>, Path(id): Path<String>) -> Result<impl IntoResponse, ApiError> {
+pub(super) async fn describe_upload(
+    state: State<Ingest>,
+    Path(id): Path<String>,
+) -> Result<impl IntoResponse, ApiError> {
     upload_id(&id)?;
     Ok(describe_uploads(state).await)
 }

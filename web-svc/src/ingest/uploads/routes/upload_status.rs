@@ -18,11 +18,13 @@ use triton_records::{UploadKind, UploadState};
 
 use super::tus_headers::{description, upload_id};
 use crate::{
-    app::App,
-    ingest::uploads::{
-        delete_cancelled_form, expected_files,
-        own_upload::OwnUpload,
-        tus::{self, TusError},
+    ingest::{
+        Ingest,
+        uploads::{
+            delete_cancelled_form, expected_files,
+            own_upload::OwnUpload,
+            tus::{self, TusError},
+        },
     },
     library::{access::Permit, videos::lifecycle::deletion},
 };
@@ -52,7 +54,7 @@ const CHECK_WAIT_MAX: Duration = Duration::from_secs(3);
     )
 )]
 pub(super) async fn show_upload(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     caller: Identity,
     headers: HeaderMap,
     Path(id): Path<String>,
@@ -99,7 +101,7 @@ pub(super) async fn show_upload(
     )
 )]
 pub(super) async fn delete_upload(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     caller: Identity,
     headers: HeaderMap,
     Path(id): Path<String>,
@@ -113,7 +115,7 @@ pub(super) async fn delete_upload(
     Ok(StatusCode::NO_CONTENT)
 }
 
-async fn cancel(app: &App, caller: &Identity, headers: &HeaderMap, id: VideoId) -> Result<(), ApiError> {
+async fn cancel(app: &Ingest, caller: &Identity, headers: &HeaderMap, id: VideoId) -> Result<(), ApiError> {
     if let Some(permit) = OwnUpload::permit_for_form(app, caller, id).await? {
         deletion::delete_permanently(app, &permit, |_| Ok(())).await?;
         delete_cancelled_form(app, id);

@@ -17,8 +17,7 @@ use triton_http::{
 
 use super::tus_headers::upload_id;
 use crate::{
-    app::App,
-    ingest::uploads::own_upload::OwnUpload,
+    ingest::{Ingest, uploads::own_upload::OwnUpload},
     library::{
         access::view,
         videos::{self, duplicates, not_found},
@@ -40,7 +39,7 @@ use crate::{
     )
 )]
 pub(super) async fn show(
-    State(app): State<App>,
+    State(app): State<Ingest>,
     caller: Identity,
     Path(id): Path<String>,
 ) -> Result<Json<Video>, ApiError> {

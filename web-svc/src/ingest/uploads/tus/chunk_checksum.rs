@@ -16,7 +16,10 @@ use triton_api::rest::upload::{CHECKED_CHUNK_BYTES_MAX, TUS_CHECKSUM_ALGORITHMS}
 use triton_records::UploadRecord;
 
 use super::TusError;
-use crate::{app::App, base::http::fair_permits::FairPermits, ingest::uploads::receive_body::with_idle_timeout};
+use crate::{
+    base::http::fair_permits::FairPermits,
+    ingest::{Ingest, uploads::receive_body::with_idle_timeout},
+};
 
 /// Bytes read from the file at once.
 const READ_BYTES: usize = 1024 * 1024;
@@ -90,7 +93,7 @@ impl Checksum {
     /// The file has no name, so it disappears after a crash.
     pub(super) async fn verify<S>(
         &self,
-        app: &App,
+        app: &Ingest,
         mut body: S,
         record: &UploadRecord,
     ) -> Result<BoxStream<'static, Result<Bytes, TusError>>, TusError>

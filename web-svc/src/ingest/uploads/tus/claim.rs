@@ -17,7 +17,7 @@ use triton_metadata::{
 use triton_records::{PART_BYTES, RecordKey, UploadKind, UploadRecord, UploadState, VideoRecord};
 
 use super::{CONFLICTS_MAX, TusError, touch::TOUCH_EVERY};
-use crate::app::App;
+use crate::ingest::Ingest;
 
 /// The number of attempts to read an upload's record, which another web service may have written a moment ago. So the
 /// answer for an unknown id takes 0.4 seconds.
@@ -34,12 +34,12 @@ const DELETES_IN_FLIGHT: usize = 4;
 ///
 /// # Errors
 /// [`TusError::NotFound`], [`TusError::Gone`], or [`TusError::Refused`] if the file was refused.
-pub async fn find(app: &App, id: VideoId) -> Result<Stored<UploadRecord>, TusError> {
+pub async fn find(app: &Ingest, id: VideoId) -> Result<Stored<UploadRecord>, TusError> {
     check_state(find_any(app, id).await?, app.now())
 }
 
 /// Returns the record of an upload in any state, or [`TusError::NotFound`].
-pub async fn find_any(app: &App, id: VideoId) -> Result<Stored<UploadRecord>, TusError> {
+pub async fn find_any(app: &Ingest, id: VideoId) -> Result<Stored<UploadRecord>, TusError> {
     for _ in 0..ATTEMPTS_MAX {
         if let Some(stored) = app.store.get::<UploadRecord>(&RecordKey::upload(id)).await? {
             return Ok(stored);
@@ -52,7 +52,7 @@ pub async fn find_any(app: &App, id: VideoId) -> Result<Stored<UploadRecord>, Tu
 /// Like [`find`], but waits a moment for a record that `is_current` accepts, because another web service may have just
 /// changed it. If none arrives, returns the record that this process knows.
 pub(super) async fn find_current(
-    app: &App,
+    app: &Ingest,
     id: VideoId,
     is_current: impl Fn(&UploadRecord) -> bool,
 ) -> Result<Stored<UploadRecord>, TusError> {
@@ -110,7 +110,7 @@ pub(super) fn declare(record: &mut UploadRecord, len_bytes: Option<u64>) -> Resu
 
 /// The right to append to an upload. After another request claims the upload, the next commit fails.
 pub(super) struct Claim {
-    pub(super) app: App,
+    pub(super) app: Ingest,
     pub(super) record: UploadRecord,
     /// The maximum length, if the length was unknown before this request.
     pub(super) deferred_bytes_max: Option<u64>,
@@ -122,7 +122,7 @@ impl Claim {
     /// Claims an upload whose offset is `offset`. Without an offset, the caller joins partial uploads. `len_bytes` is
     /// the length of the whole upload, if the request declares it.
     pub(super) async fn take(
-        app: &App,
+        app: &Ingest,
         id: VideoId,
         offset: Option<u64>,
         len_bytes: Option<u64>,
@@ -286,7 +286,7 @@ pub async fn put(journal: &dyn Journal, record: &UploadRecord, revision: Revisio
 }
 
 /// Deletes tails and returns the tokens of the deleted ones.
-pub(super) async fn delete_tails(app: &App, id: VideoId, tokens: &[u64]) -> Vec<u64> {
+pub(super) async fn delete_tails(app: &Ingest, id: VideoId, tokens: &[u64]) -> Vec<u64> {
     let deletes = stream::iter(tokens.iter().copied()).map(|token| async move {
         let deleted = app.ring.delete(&VideoRecord::original_tail(id, token)).await;
         deleted

@@ -20,9 +20,9 @@ use super::{
     detached, end_if_refused,
     touch::with_touches,
 };
-use crate::{
-    app::App,
-    ingest::uploads::{UploadError, finish::queue},
+use crate::ingest::{
+    Ingest,
+    uploads::{UploadError, finish::queue},
 };
 
 /// The time for which the record of a finished upload is kept, so that clients can still ask for its offset.
@@ -34,7 +34,7 @@ pub(crate) const FINISHED_RECORD_TTL: SignedDuration = SignedDuration::from_hour
 /// # Errors
 /// [`TusError::Upload`] if the file is not a video, or does not fit into the quota any more. The upload is deleted
 /// then.
-pub async fn queue_if_complete(app: &App, id: VideoId) -> Result<(), TusError> {
+pub async fn queue_if_complete(app: &Ingest, id: VideoId) -> Result<(), TusError> {
     // Wait outside the detached work, so that clients that disconnect meanwhile start no further check.
     let lock = app.uploads.lock_check(id).await;
     // Boxed because the future is large.
@@ -46,7 +46,7 @@ pub async fn queue_if_complete(app: &App, id: VideoId) -> Result<(), TusError> {
     detached(app, "check", id, locked).await
 }
 
-async fn queue_if_complete_now(app: App, id: VideoId) -> Result<(), TusError> {
+async fn queue_if_complete_now(app: Ingest, id: VideoId) -> Result<(), TusError> {
     let Stored { value: upload, .. } = find(&app, id).await?;
     if upload.state == UploadState::Open && upload.is_complete() && upload.tail.is_some() {
         // The client declared the length only at the end, and the process that received it was killed. So the last
@@ -57,7 +57,7 @@ async fn queue_if_complete_now(app: App, id: VideoId) -> Result<(), TusError> {
     Box::pin(with_touches(&app, id, try_queue(&app, id))).await
 }
 
-async fn try_queue(app: &App, id: VideoId) -> Result<(), TusError> {
+async fn try_queue(app: &Ingest, id: VideoId) -> Result<(), TusError> {
     for _ in 0..CONFLICTS_MAX {
         let Stored { value: upload, .. } = find(app, id).await?;
         if upload.kind == UploadKind::Partial || upload.state != UploadState::Open || !upload.is_complete() {
@@ -77,7 +77,7 @@ async fn try_queue(app: &App, id: VideoId) -> Result<(), TusError> {
     Err(TusError::Superseded)
 }
 
-async fn examine(app: &App, upload: &UploadRecord, video: &VideoRecord) -> Result<VideoRecord, TusError> {
+async fn examine(app: &Ingest, upload: &UploadRecord, video: &VideoRecord) -> Result<VideoRecord, TusError> {
     if upload.len_bytes == 0 {
         return Err(SourceFault::Empty.into());
     }
@@ -90,7 +90,7 @@ async fn examine(app: &App, upload: &UploadRecord, video: &VideoRecord) -> Resul
 }
 
 /// Marks the upload as finished and deletes its tails.
-async fn mark_finished(app: &App, id: VideoId) -> Result<(), TusError> {
+async fn mark_finished(app: &Ingest, id: VideoId) -> Result<(), TusError> {
     decide(&*app.journal, || async {
         let upload = app.store.get::<UploadRecord>(&RecordKey::upload(id)).await?;
         let Some(Stored { value: mut record, revision }) =

@@ -18,16 +18,19 @@ use super::{
     end::end,
     end_if_refused,
 };
-use crate::{app::App, ingest::uploads::UploadError, library::playback::original};
+use crate::{
+    ingest::{Ingest, uploads::UploadError},
+    library::playback::original,
+};
 
 /// Copies the partial uploads in order into the final one and queues its video, then deletes the partial ones.
 /// Continues where an earlier attempt stopped. The work continues if the caller is dropped.
-pub async fn join(app: &App, id: VideoId) -> Result<(), TusError> {
+pub async fn join(app: &Ingest, id: VideoId) -> Result<(), TusError> {
     // Boxed because the future is large.
     detached(app, "join", id, Box::pin(join_now(app.clone(), id))).await
 }
 
-async fn join_now(app: App, id: VideoId) -> Result<(), TusError> {
+async fn join_now(app: Ingest, id: VideoId) -> Result<(), TusError> {
     let Stored { value: record, .. } = find(&app, id).await?;
     if !record.is_complete() {
         let copied = copy(&app, id).await;
@@ -42,7 +45,7 @@ async fn join_now(app: App, id: VideoId) -> Result<(), TusError> {
     Ok(())
 }
 
-async fn copy(app: &App, id: VideoId) -> Result<(), TusError> {
+async fn copy(app: &Ingest, id: VideoId) -> Result<(), TusError> {
     let claim = Claim::take(app, id, None, None).await?;
     let ranges = ranges(app, &claim.record).await?;
     let ring = app.ring.clone();
@@ -58,7 +61,7 @@ async fn copy(app: &App, id: VideoId) -> Result<(), TusError> {
 }
 
 /// The partial uploads that still have to be copied, each with the missing range.
-async fn ranges(app: &App, record: &UploadRecord) -> Result<Vec<(VideoId, Range<u64>)>, TusError> {
+async fn ranges(app: &Ingest, record: &UploadRecord) -> Result<Vec<(VideoId, Range<u64>)>, TusError> {
     let mut lengths = Vec::with_capacity(record.pieces.len());
     for id in &record.pieces {
         lengths.push((*id, find_piece(app, *id).await?.len_bytes));
@@ -68,7 +71,7 @@ async fn ranges(app: &App, record: &UploadRecord) -> Result<Vec<(VideoId, Range<
 
 /// The record of an upload that is to be joined. Only a missing upload is a [`TusError::Piece`];
 /// other errors may be temporary.
-pub(super) async fn find_piece(app: &App, id: VideoId) -> Result<UploadRecord, TusError> {
+pub(super) async fn find_piece(app: &Ingest, id: VideoId) -> Result<UploadRecord, TusError> {
     match find_current(app, id, is_whole).await {
         Ok(piece) => Ok(piece.value),
         Err(TusError::NotFound | TusError::Gone | TusError::Refused(_)) => Err(TusError::Piece { id }),

@@ -17,8 +17,10 @@ use super::{
     tus_metadata,
 };
 use crate::{
-    app::App,
-    ingest::uploads::{SizeLimit, UploadError, Uploader, bytes_left_for_hand_in, expected_files::commit_upload},
+    ingest::{
+        Ingest,
+        uploads::{SizeLimit, UploadError, Uploader, bytes_left_for_hand_in, expected_files::commit_upload},
+    },
     library::links::hand_ins::OpenLink,
 };
 
@@ -49,7 +51,7 @@ pub struct NewUpload {
 }
 
 /// Creates an upload. Unless it is a partial one, also creates its video in the state `uploading`.
-pub async fn create(app: &App, new: NewUpload) -> Result<UploadRecord, TusError> {
+pub async fn create(app: &Ingest, new: NewUpload) -> Result<UploadRecord, TusError> {
     let owner = new.uploader.owner;
     let mut metadata = tus_metadata::parse(&new.metadata)?;
     if let Some(link) = &new.hand_in {
@@ -133,7 +135,7 @@ fn sender_name(caller: &Identity, typed: &str) -> Option<String> {
 }
 
 /// Commits the upload if it fits into the quota of the link, and into that of the collection's owner.
-async fn commit_hand_in(app: &App, link: &OpenLink, len_bytes: u64, change: Change) -> Result<(), UploadError> {
+async fn commit_hand_in(app: &Ingest, link: &OpenLink, len_bytes: u64, change: Change) -> Result<(), UploadError> {
     let _permit = app.uploads.hand_ins.acquire().await;
     decide(&*app.journal, || async {
         let change = link.with_reservation::<UploadError>(app, change.clone()).await?;
@@ -149,7 +151,7 @@ async fn commit_hand_in(app: &App, link: &OpenLink, len_bytes: u64, change: Chan
     .await
 }
 
-async fn check_unfinished_limits(app: &App, client: &str, owner: Option<UserId>, max: u64) -> Result<(), TusError> {
+async fn check_unfinished_limits(app: &Ingest, client: &str, owner: Option<UserId>, max: u64) -> Result<(), TusError> {
     let unfinished = app.store.unfinished_uploads(client, owner).await?;
     if unfinished.own >= max {
         return Err(TusError::ManyUnfinished { max });
@@ -163,7 +165,7 @@ fn digest(client: ClientAddress) -> String {
 }
 
 /// The total length of the partial uploads. Each of them must be complete and belong to the same person.
-async fn total(app: &App, owner: Option<UserId>, pieces: &[VideoId]) -> Result<u64, TusError> {
+async fn total(app: &Ingest, owner: Option<UserId>, pieces: &[VideoId]) -> Result<u64, TusError> {
     // A repeated piece would need space that its upload did not count.
     let is_repeated = pieces.iter().collect::<HashSet<_>>().len() < pieces.len();
     if pieces.is_empty() || pieces.len() > CONCAT_UPLOADS_MAX || is_repeated {

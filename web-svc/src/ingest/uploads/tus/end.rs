@@ -10,8 +10,10 @@ use triton_records::{PART_BYTES, RecordKey, TrashRecord, UploadKind, UploadRecor
 
 use super::{TusError, sweep::clean_up};
 use crate::{
-    app::App,
-    ingest::uploads::{expected_files, receive_body::PARTS_IN_FLIGHT},
+    ingest::{
+        Ingest,
+        uploads::{expected_files, receive_body::PARTS_IN_FLIGHT},
+    },
     library::videos::lifecycle::generation::delete_jobs,
 };
 
@@ -23,7 +25,7 @@ const REASON_TTL: SignedDuration = SignedDuration::from_mins(10);
 ///
 /// # Errors
 /// [`TusError::Finished`] if the upload has become a video.
-pub async fn end(app: &App, id: VideoId, refusal: Option<Refusal>) -> Result<(), TusError> {
+pub async fn end(app: &Ingest, id: VideoId, refusal: Option<Refusal>) -> Result<(), TusError> {
     let ended = decide(&*app.journal, || async {
         let upload = app.store.get::<UploadRecord>(&RecordKey::upload(id)).await?;
         let Some(upload) = upload.filter(|upload| upload.value.state != UploadState::Ended) else {
@@ -44,7 +46,7 @@ pub async fn end(app: &App, id: VideoId, refusal: Option<Refusal>) -> Result<(),
 
 /// The change that ends an upload, and the last generation for which its video may have jobs.
 async fn build_change(
-    app: &App,
+    app: &Ingest,
     upload: Stored<UploadRecord>,
     refusal: Option<Refusal>,
 ) -> Result<(Change, Generation), TusError> {

@@ -30,7 +30,7 @@ use triton_metadata::store::Stored;
 use triton_records::{RecordKey, UploadKind, UploadRecord};
 
 use super::UploadError;
-use crate::{app::App, base::http::shared_body::SharedBody};
+use crate::{base::http::shared_body::SharedBody, ingest::Ingest};
 
 pub use chunk_checksum::Checksum;
 pub use claim::{find, find_any};
@@ -67,7 +67,7 @@ pub struct Chunk {
 /// # Errors
 /// [`TusError::Offset`] leaves the upload unchanged. A refused file ends it and deletes its bytes. After any other
 /// error, committed bytes are kept.
-pub async fn receive(app: &App, id: VideoId, chunk: Chunk) -> Result<UploadRecord, TusError> {
+pub async fn receive(app: &Ingest, id: VideoId, chunk: Chunk) -> Result<UploadRecord, TusError> {
     // Boxed because the future is large.
     detached(app, "receive", id, Box::pin(receive_now(app.clone(), id, chunk))).await
 }
@@ -75,7 +75,7 @@ pub async fn receive(app: &App, id: VideoId, chunk: Chunk) -> Result<UploadRecor
 /// Runs work that continues if the caller is dropped, which happens when its client disconnects.
 /// It becomes a step in the trace of the upload.
 async fn detached<T: Send + 'static>(
-    app: &App,
+    app: &Ingest,
     step: &'static str,
     id: VideoId,
     work: impl Future<Output = Result<T, TusError>> + Send + 'static,
@@ -95,7 +95,7 @@ async fn detached<T: Send + 'static>(
     app.tasks.spawn(traced.in_current_span()).await.map_err(TusError::Panicked)?
 }
 
-async fn receive_now(app: App, id: VideoId, chunk: Chunk) -> Result<UploadRecord, TusError> {
+async fn receive_now(app: Ingest, id: VideoId, chunk: Chunk) -> Result<UploadRecord, TusError> {
     let Chunk { offset, declared_bytes, len_bytes, body, checksum, check_wait_max } = chunk;
     let is_current = move |record: &UploadRecord| record.offset_bytes >= offset;
     let Stored { value: mut record, .. } = claim::find_current(&app, id, is_current).await?;
@@ -130,7 +130,7 @@ async fn receive_now(app: App, id: VideoId, chunk: Chunk) -> Result<UploadRecord
 }
 
 /// Ends the upload if its file turned out not to be a video, does not fit into the quota, or cannot replace another.
-async fn end_if_refused(app: &App, id: VideoId, done: Result<(), TusError>) -> Result<(), TusError> {
+async fn end_if_refused(app: &Ingest, id: VideoId, done: Result<(), TusError>) -> Result<(), TusError> {
     if let Err(error) = &done
         && let Some(refusal) = error.refusal()
     {

@@ -21,9 +21,9 @@ use super::{
     end::end,
     recording,
 };
-use crate::{
-    app::App,
-    ingest::uploads::interrupted::{forget_upload, has_part, was_processed},
+use crate::ingest::{
+    Ingest,
+    uploads::interrupted::{forget_upload, has_part, was_processed},
 };
 
 /// The maximum number of uploads read in one round.
@@ -93,7 +93,7 @@ pub fn step(record: &UploadRecord, unchanged_for: Duration, now: Timestamp) -> O
 }
 
 /// Runs the steps that are due on this confirmed date.
-pub async fn sweep(app: &App, last_changes: &mut LastChanges, confirmed: Timestamp) -> Result<(), StoreError> {
+pub async fn sweep(app: &Ingest, last_changes: &mut LastChanges, confirmed: Timestamp) -> Result<(), StoreError> {
     let uploads = app.store.list::<UploadRecord>("upload/", UPLOADS_PER_ROUND_MAX).await?;
     let uploads: Vec<_> = uploads.into_iter().map(|(_, upload)| upload).collect();
     let unchanged = last_changes.update(&uploads, app.clock().instant());
@@ -122,7 +122,7 @@ pub async fn sweep(app: &App, last_changes: &mut LastChanges, confirmed: Timesta
 
 /// Ends an expired upload. If the metadata comes from a backup, the upload may have been completed after it. Then its
 /// file stays.
-async fn end_expired(app: &App, upload: &UploadRecord) -> Result<(), TusError> {
+async fn end_expired(app: &Ingest, upload: &UploadRecord) -> Result<(), TusError> {
     let is_complete_on_nodes = match upload.kind {
         UploadKind::Partial => Some(false),
         UploadKind::Single if !upload.is_complete() && !upload.is_length_deferred => {
@@ -141,7 +141,7 @@ async fn end_expired(app: &App, upload: &UploadRecord) -> Result<(), TusError> {
 
 /// Gives an abandoned recording the length that it has reached, and finishes it. If the metadata comes from a backup, the
 /// recording may have become a video after it. Then its file stays.
-async fn finish_recording(app: &App, upload: Stored<UploadRecord>) -> Result<(), TusError> {
+async fn finish_recording(app: &Ingest, upload: Stored<UploadRecord>) -> Result<(), TusError> {
     let Stored { value: record, revision } = upload;
     match was_processed(app, record.id).await {
         Some(true) => forget_upload(app, record.id).await,
@@ -158,7 +158,7 @@ async fn finish_recording(app: &App, upload: Stored<UploadRecord>) -> Result<(),
 }
 
 /// Updates the upload's record, which only one web service can do, and then finishes the upload in the background.
-async fn finish_unattended(app: &App, upload: Stored<UploadRecord>) -> Result<(), TusError> {
+async fn finish_unattended(app: &Ingest, upload: Stored<UploadRecord>) -> Result<(), TusError> {
     let Stored { value: record, revision } = upload;
     let record = UploadRecord { touched_at: app.now(), ..record };
     let (id, kind) = (record.id, record.kind);
@@ -181,7 +181,7 @@ async fn finish_unattended(app: &App, upload: Stored<UploadRecord>) -> Result<()
 }
 
 /// Deletes the remaining tails of a finished or ended upload, and its record once that has expired.
-pub(super) async fn clean_up(app: &App, id: VideoId) -> Result<(), TusError> {
+pub(super) async fn clean_up(app: &Ingest, id: VideoId) -> Result<(), TusError> {
     let key = RecordKey::upload(id);
     let Some(Stored { value: mut record, revision }) = app.store.get::<UploadRecord>(&key).await? else {
         return Ok(());

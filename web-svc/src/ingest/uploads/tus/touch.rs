@@ -11,14 +11,14 @@ use triton_metadata::{
 use triton_records::{RecordKey, UploadRecord, UploadState};
 
 use super::{TusError, claim::is_conflict};
-use crate::app::App;
+use crate::ingest::Ingest;
 
 /// The longest time between two updates while a process works on an upload. The janitor waits several times longer, so
 /// a single failed commit does no harm.
 pub const TOUCH_EVERY: Duration = Duration::from_secs(15);
 
 /// Works on an upload without a claim, and updates its record meanwhile.
-pub(super) async fn with_touches<T>(app: &App, id: VideoId, work: impl Future<Output = T>) -> T {
+pub(super) async fn with_touches<T>(app: &Ingest, id: VideoId, work: impl Future<Output = T>) -> T {
     let touch = || async move {
         if let Err(error) = touch(app, id).await {
             tracing::warn!(upload.id = %id, %error, "cannot touch an upload yet");
@@ -46,7 +46,7 @@ pub async fn repeat_during<T, F: Future<Output = ()>>(
     }
 }
 
-pub async fn touch(app: &App, id: VideoId) -> Result<(), TusError> {
+pub async fn touch(app: &Ingest, id: VideoId) -> Result<(), TusError> {
     let key = RecordKey::upload(id);
     let Some(Stored { value: record, revision }) = app.store.get::<UploadRecord>(&key).await? else { return Ok(()) };
     if record.state != UploadState::Open {

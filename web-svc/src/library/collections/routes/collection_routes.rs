@@ -15,23 +15,21 @@ use triton_http::{
 use triton_metadata::store::{EntryListing, StoreError};
 use triton_records::CollectionRecord;
 
-use crate::{
-    app::App,
-    library::{
-        access::{AuthorizedCollection, Viewer, Watch},
-        collections::{self, collection_view::Visit, entries},
-        videos::routes::video_list::language,
-    },
+use crate::library::{
+    Library,
+    access::{AuthorizedCollection, Viewer, Watch},
+    collections::{self, collection_view::Visit, entries},
+    videos::routes::video_list::language,
 };
 
-pub(crate) async fn pins(app: &App, caller: &Identity) -> Result<Vec<CollectionId>, StoreError> {
+pub(crate) async fn pins(app: &Library, caller: &Identity) -> Result<Vec<CollectionId>, StoreError> {
     let Some(person) = caller.viewer_id() else { return Ok(Vec::new()) };
     Ok(entries::saved_by(app, person).await?.pinned)
 }
 
 /// Those of the collections that exist, and that the caller may watch.
 pub(crate) async fn visible(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     ids: &[CollectionId],
 ) -> Result<Vec<CollectionRecord>, StoreError> {
@@ -45,7 +43,7 @@ pub(crate) async fn visible(
 }
 
 pub(crate) async fn details(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     collection: &CollectionRecord,
     language: Option<Language>,
@@ -70,7 +68,7 @@ pub(crate) async fn details(
     )
 )]
 pub(super) async fn create(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     new: Result<Json<NewCollection>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
@@ -97,7 +95,7 @@ pub(super) fn require_creating(caller: &Identity, now: Timestamp) -> Result<(), 
     )
 )]
 pub(super) async fn show(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Watch>,
     headers: HeaderMap,
 ) -> Result<Json<Collection>, ApiError> {
@@ -115,7 +113,7 @@ pub(super) async fn show(
     )
 )]
 pub(super) async fn saved(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     Viewer(person): Viewer,
 ) -> Result<Json<Collection>, ApiError> {
@@ -132,7 +130,7 @@ pub(super) async fn saved(
     )
 )]
 pub(super) async fn pin(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Watch>,
     Viewer(person): Viewer,
 ) -> Result<impl IntoResponse, ApiError> {
@@ -153,7 +151,7 @@ pub(super) async fn pin(
     )
 )]
 pub(super) async fn unpin(
-    State(app): State<App>,
+    State(app): State<Library>,
     Viewer(person): Viewer,
     Path(unpinned): Path<CollectionId>,
 ) -> Result<impl IntoResponse, ApiError> {

@@ -21,15 +21,13 @@ use triton_http::{
 use triton_metadata::store::{EntryListing, ListedVideo};
 use triton_records::CollectionRecord;
 
-use crate::{
-    app::App,
-    library::{
-        access::{Authorized, AuthorizedCollection, Watch, require_on_collection},
-        collections::{collection_view::Visit, entries, loans},
-        videos::{
-            details::checked_selection,
-            routes::video_list::{language, page_limit},
-        },
+use crate::library::{
+    Library,
+    access::{Authorized, AuthorizedCollection, Watch, require_on_collection},
+    collections::{collection_view::Visit, entries, loans},
+    videos::{
+        details::checked_selection,
+        routes::video_list::{language, page_limit},
     },
 };
 
@@ -53,7 +51,7 @@ pub(super) struct ShortcutPath {
     )
 )]
 pub(super) async fn list(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Watch>,
     Query(query): Query<EntryQuery>,
     headers: HeaderMap,
@@ -112,7 +110,7 @@ pub(crate) fn page<'a>(
     )
 )]
 pub(super) async fn place(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Watch>,
     places: Result<Json<NewPlaces>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
@@ -144,7 +142,7 @@ pub(super) async fn place(
     )
 )]
 pub(super) async fn remove(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Watch>,
     Path(ShortcutPath { video_id }): Path<ShortcutPath>,
 ) -> Result<impl IntoResponse, ApiError> {

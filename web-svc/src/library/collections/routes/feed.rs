@@ -16,14 +16,12 @@ use triton_http::{ApiError, public_url::page_address};
 use triton_metadata::store::EntryListing;
 use triton_records::VideoRecord;
 
-use crate::{
-    app::App,
-    library::{
-        access::{AuthorizedCollection, Watch, visible_video},
-        collections::entries,
-        playback::episode::Episode,
-        site,
-    },
+use crate::library::{
+    Library,
+    access::{AuthorizedCollection, Watch, visible_video},
+    collections::entries,
+    playback::episode::Episode,
+    site,
 };
 
 /// The number of videos in a feed.
@@ -41,7 +39,7 @@ const ITEMS_MAX: usize = 200;
     )
 )]
 pub(super) async fn feed(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, .. }: AuthorizedCollection<Watch>,
     headers: HeaderMap,
 ) -> Result<impl IntoResponse, ApiError> {

@@ -20,13 +20,11 @@ use super::{
     collection_routes::{details, require_creating},
     entry_routes::ShortcutPath,
 };
-use crate::{
-    app::App,
-    library::{
-        access::{Authorized, AuthorizedCollection, Manage, Watch, loan_view::handle_of, view_through},
-        collections::{self, loans},
-        videos::routes::video_list::language,
-    },
+use crate::library::{
+    Library,
+    access::{Authorized, AuthorizedCollection, Manage, Watch, loan_view::handle_of, view_through},
+    collections::{self, loans},
+    videos::routes::video_list::language,
 };
 
 #[derive(Debug, Deserialize)]
@@ -47,7 +45,7 @@ pub(super) struct LoanPath {
     )
 )]
 pub(super) async fn edit(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Path(ShortcutPath { video_id }): Path<ShortcutPath>,
     Json(patch): Json<LoanPatch>,
@@ -79,7 +77,7 @@ pub(super) async fn edit(
     )
 )]
 pub(super) async fn end(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, video, caller, .. }: Authorized<Manage>,
     Path(LoanPath { collection_id }): Path<LoanPath>,
 ) -> Result<StatusCode, ApiError> {
@@ -104,7 +102,7 @@ pub(super) async fn end(
     )
 )]
 pub(super) async fn copy(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Watch>,
     headers: HeaderMap,
     new: Result<Json<NewCopy>, ApiError>,

@@ -8,9 +8,9 @@ mod loan_routes;
 use triton_http::routes;
 use utoipa_axum::router::OpenApiRouter;
 
-use crate::app::App;
+use crate::library::Library;
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Library> {
     OpenApiRouter::new()
         .routes(routes!(collection_routes::create))
         .routes(routes!(collection_routes::show))

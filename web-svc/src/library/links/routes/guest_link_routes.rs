@@ -17,18 +17,16 @@ use triton_http::{
 use triton_metadata::store::EntryListing;
 
 use super::share_links::{LinkPath, view};
-use crate::{
-    app::App,
-    library::{
-        access::{AuthorizedCollection, Manage, link_maker},
-        collections::{
-            collection_view::Visit,
-            entries,
-            routes::entry_routes::{LIMIT_DEFAULT, page},
-        },
-        links::{Links, check_password, open_collection},
-        videos::routes::video_list::language,
+use crate::library::{
+    Library,
+    access::{AuthorizedCollection, Manage, link_maker},
+    collections::{
+        collection_view::Visit,
+        entries,
+        routes::entry_routes::{LIMIT_DEFAULT, page},
     },
+    links::{Links, check_password, open_collection},
+    videos::routes::video_list::language,
 };
 
 /// The folder of the page that opens a guest link.
@@ -45,7 +43,7 @@ const PAGE: &str = "cs";
     )
 )]
 pub(super) async fn list(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, .. }: AuthorizedCollection<Manage>,
     headers: HeaderMap,
 ) -> Json<Page<ShareLink>> {
@@ -69,7 +67,7 @@ pub(super) async fn list(
     )
 )]
 pub(super) async fn create(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     headers: HeaderMap,
     Json(new): Json<NewShareLink>,
@@ -90,7 +88,7 @@ pub(super) async fn create(
     )
 )]
 pub(super) async fn delete(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
 ) -> Result<StatusCode, ApiError> {
@@ -107,7 +105,7 @@ pub(super) async fn delete(
     )
 )]
 pub(super) async fn restore(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
     headers: HeaderMap,
@@ -132,7 +130,7 @@ pub(super) async fn restore(
     )
 )]
 pub(super) async fn open(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     client: ClientAddress,
     Path(token): Path<String>,

@@ -16,20 +16,18 @@ use triton_metadata::store::HandInTotals;
 use triton_records::LinkRecord;
 
 use super::share_links::LinkPath;
-use crate::{
-    app::App,
-    library::{
-        access::{AuthorizedCollection, Manage},
-        links::{assignments, hand_ins},
-    },
+use crate::library::{
+    Library,
+    access::{AuthorizedCollection, Manage},
+    links::{assignments, hand_ins},
 };
 
-async fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> Result<HandInLink, ApiError> {
+async fn view(app: &Library, headers: &HeaderMap, link: &LinkRecord) -> Result<HandInLink, ApiError> {
     let summary = summary(app, headers, link, app.store.hand_in_totals_of(link.id).await?);
     Ok(HandInLink { instructions: assignments::instructions(app, link.id).await?, ..summary })
 }
 
-fn summary(app: &App, headers: &HeaderMap, link: &LinkRecord, totals: HandInTotals) -> HandInLink {
+fn summary(app: &Library, headers: &HeaderMap, link: &LinkRecord, totals: HandInTotals) -> HandInLink {
     HandInLink {
         id: link.id,
         name: link.name.clone(),
@@ -56,7 +54,7 @@ fn summary(app: &App, headers: &HeaderMap, link: &LinkRecord, totals: HandInTota
     )
 )]
 pub(super) async fn list(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, .. }: AuthorizedCollection<Manage>,
     Query(query): Query<HandInLinkQuery>,
     headers: HeaderMap,
@@ -77,7 +75,7 @@ pub(super) async fn list(
     )
 )]
 pub(super) async fn show(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, .. }: AuthorizedCollection<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
     headers: HeaderMap,
@@ -102,7 +100,7 @@ pub(super) async fn show(
     )
 )]
 pub(super) async fn create(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     headers: HeaderMap,
     Json(new): Json<NewHandInLink>,
@@ -126,7 +124,7 @@ pub(super) async fn create(
     )
 )]
 pub(super) async fn edit(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
     headers: HeaderMap,
@@ -147,7 +145,7 @@ pub(super) async fn edit(
     )
 )]
 pub(super) async fn delete(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
 ) -> Result<StatusCode, ApiError> {
@@ -168,7 +166,7 @@ pub(super) async fn delete(
     )
 )]
 pub(super) async fn missing(
-    State(app): State<App>,
+    State(app): State<Library>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
     Query(MissingQuery { group }): Query<MissingQuery>,

@@ -8,9 +8,9 @@ mod stream_link_routes;
 use triton_http::routes;
 use utoipa_axum::router::OpenApiRouter;
 
-use crate::app::App;
+use crate::library::Library;
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Library> {
     OpenApiRouter::new()
         .routes(routes!(share_links::list, share_links::create))
         .routes(routes!(share_links::delete))

@@ -15,13 +15,11 @@ use triton_http::{
 };
 use triton_records::LinkRecord;
 
-use crate::{
-    app::App,
-    library::{
-        access::{Authorized, Manage, link_maker, view_with_link},
-        links::{Links, check_password, open_video},
-        videos::lifecycle::backlog,
-    },
+use crate::library::{
+    Library,
+    access::{Authorized, Manage, link_maker, view_with_link},
+    links::{Links, check_password, open_video},
+    videos::lifecycle::backlog,
 };
 
 #[derive(Debug, Deserialize)]
@@ -30,7 +28,7 @@ pub(crate) struct LinkPath {
 }
 
 /// Converts a link to its API type. Its page is in `folder`.
-pub(super) fn view(app: &App, headers: &HeaderMap, folder: &str, link: &LinkRecord) -> ShareLink {
+pub(super) fn view(app: &Library, headers: &HeaderMap, folder: &str, link: &LinkRecord) -> ShareLink {
     ShareLink {
         id: link.id,
         name: link.name.clone(),
@@ -53,7 +51,7 @@ pub(super) fn view(app: &App, headers: &HeaderMap, folder: &str, link: &LinkReco
     )
 )]
 pub(super) async fn list(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { video, .. }: Authorized<Manage>,
     headers: HeaderMap,
 ) -> Json<Page<ShareLink>> {
@@ -78,7 +76,7 @@ pub(super) async fn list(
     )
 )]
 pub(super) async fn create(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
     headers: HeaderMap,
     Json(new): Json<NewShareLink>,
@@ -103,7 +101,7 @@ pub(super) async fn create(
     )
 )]
 pub(super) async fn delete(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
 ) -> Result<StatusCode, ApiError> {
@@ -126,7 +124,7 @@ pub(super) async fn delete(
     )
 )]
 pub(super) async fn restore(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
     headers: HeaderMap,
@@ -151,7 +149,7 @@ pub(super) async fn restore(
     )
 )]
 pub(super) async fn open(
-    State(app): State<App>,
+    State(app): State<Library>,
     client: ClientAddress,
     Path(token): Path<String>,
     body: Option<Json<LinkPassword>>,

@@ -17,19 +17,17 @@ use triton_http::{
 use triton_records::LinkRecord;
 
 use super::share_links::{self, LinkPath};
-use crate::{
-    app::App,
-    library::{
-        access::{link_maker, stream_access::ManagedStream, view_with_link},
-        links::{
-            check_password,
-            stream_links::{self, OpenedLink},
-        },
-        videos::lifecycle::backlog,
+use crate::library::{
+    Library,
+    access::{link_maker, stream_access::ManagedStream, view_with_link},
+    links::{
+        check_password,
+        stream_links::{self, OpenedLink},
     },
+    videos::lifecycle::backlog,
 };
 
-fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> StreamLink {
+fn view(app: &Library, headers: &HeaderMap, link: &LinkRecord) -> StreamLink {
     let LinkRecord { all_broadcasts, broadcast: video, .. } = *link;
     StreamLink { link: share_links::view(app, headers, "l", link), all_broadcasts, video }
 }
@@ -45,7 +43,7 @@ fn view(app: &App, headers: &HeaderMap, link: &LinkRecord) -> StreamLink {
     )
 )]
 pub(super) async fn list(
-    State(app): State<App>,
+    State(app): State<Library>,
     ManagedStream { stream, .. }: ManagedStream,
     headers: HeaderMap,
 ) -> Json<Page<StreamLink>> {
@@ -69,7 +67,7 @@ pub(super) async fn list(
     )
 )]
 pub(super) async fn create(
-    State(app): State<App>,
+    State(app): State<Library>,
     ManagedStream { stream, caller }: ManagedStream,
     headers: HeaderMap,
     Json(new): Json<NewStreamLink>,
@@ -94,7 +92,7 @@ pub(super) async fn create(
     )
 )]
 pub(super) async fn delete(
-    State(app): State<App>,
+    State(app): State<Library>,
     ManagedStream { stream, caller }: ManagedStream,
     Path(LinkPath { link_id }): Path<LinkPath>,
 ) -> Result<StatusCode, ApiError> {
@@ -118,7 +116,7 @@ pub(super) async fn delete(
     )
 )]
 pub(super) async fn open(
-    State(app): State<App>,
+    State(app): State<Library>,
     client: ClientAddress,
     Path(token): Path<String>,
     body: Option<Json<LinkPassword>>,

@@ -15,12 +15,12 @@ use triton_http::{
 };
 
 use crate::{
-    app::App,
     base::http::{
         attachment::attachment,
         immutable_content::{self, Content, ContentMeta, RequestedPart},
     },
     library::{
+        Library,
         access::{Authorized, Download},
         playback::{download_file::DownloadFile, episode::Episode},
     },
@@ -42,7 +42,7 @@ use crate::{
     )
 )]
 pub(super) async fn download(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, video, collections, caller, .. }: Authorized<Download>,
     Query(query): Query<DownloadQuery>,
     headers: HeaderMap,
@@ -76,7 +76,7 @@ pub(super) async fn download(
     )
 )]
 pub(super) async fn download_episode(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, video, .. }: Authorized<Download>,
     Path(EpisodePath { file }): Path<EpisodePath>,
     headers: HeaderMap,
@@ -94,7 +94,7 @@ pub(super) struct EpisodePath {
 }
 
 async fn send(
-    app: &App,
+    app: &Library,
     id: VideoId,
     file: &DownloadFile,
     media_type: &'static str,

@@ -17,9 +17,9 @@ use triton_records::VideoRecord;
 
 use super::media::{HLS_TYPE, PLAYLIST_FILE, segment_type, serve_cached, text};
 use crate::{
-    app::App,
     base::http::immutable_content::{ContentMeta, is_conditional, range_of},
     library::{
+        Library,
         access::{Freshness, Playable},
         playback::early_segments::{Wanted, rendition_with},
         videos::find,
@@ -32,7 +32,7 @@ const WAIT_MIN: Duration = Duration::from_millis(100);
 const HEAD_WAIT_MAX: Duration = Duration::from_secs(2);
 
 pub(super) async fn file(
-    app: &App,
+    app: &Library,
     playable: &Playable,
     (generation, track, file): (Generation, EarlyTrack, &str),
     headers: &HeaderMap,
@@ -63,7 +63,7 @@ fn check_playing(playable: &Playable, generation: Generation) -> Result<(), ApiE
 }
 
 async fn segment(
-    app: App,
+    app: Library,
     playable: Playable,
     wanted: Wanted,
     file: String,
@@ -117,7 +117,7 @@ fn not_a_file() -> ApiError {
 }
 
 async fn playlist(
-    app: &App,
+    app: &Library,
     playable: &Playable,
     generation: Generation,
     track: EarlyTrack,

@@ -11,13 +11,12 @@ use triton_records::{BroadcastRecord, VideoRecord};
 
 use super::{live_media, media::segment_meta};
 use crate::{
-    app::App,
     base::http::{cross_origin, immutable_content::Content},
-    library::access::Playable,
+    library::{Library, access::Playable},
 };
 
 /// Returns the route and its answer, or `None` if the request would have to wait or would fail.
-pub(crate) fn answer(app: &App, uri: &Uri, headers: &HeaderMap) -> Option<(&'static str, Response)> {
+pub(crate) fn answer(app: &Library, uri: &Uri, headers: &HeaderMap) -> Option<(&'static str, Response)> {
     if headers.contains_key(header::RANGE) {
         return None;
     }
@@ -38,7 +37,7 @@ pub(crate) fn answer(app: &App, uri: &Uri, headers: &HeaderMap) -> Option<(&'sta
 }
 
 /// `path` begins with the generation, which has to be the current one.
-fn segment(app: &App, playable: &Playable, path: &str, headers: &HeaderMap) -> Option<Response> {
+fn segment(app: &Library, playable: &Playable, path: &str, headers: &HeaderMap) -> Option<Response> {
     let mut names = path.split('/');
     let generation = names.next()?.parse().ok()?;
     let rendition = names.next()?;

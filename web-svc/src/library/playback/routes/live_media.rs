@@ -10,9 +10,9 @@ use triton_records::BroadcastRecord;
 
 use super::media::{PLAYLIST_FILE, segment_meta, serve_cached, text};
 use crate::{
-    app::App,
     base::http::immutable_content::{self, Content, ContentMeta},
     library::{
+        Library,
         access::{Freshness, Playable},
         live::audience::{PlaylistForm, TrackKind},
     },
@@ -21,7 +21,7 @@ use crate::{
 const WEBVTT_TYPE: &str = "text/vtt; charset=utf-8";
 
 pub(super) async fn dash(
-    app: &App,
+    app: &Library,
     playable: &Playable,
     broadcast: &BroadcastRecord,
     headers: &HeaderMap,
@@ -36,7 +36,7 @@ pub(super) async fn dash(
 }
 
 pub(super) async fn file(
-    app: &App,
+    app: &Library,
     playable: &Playable,
     broadcast: &BroadcastRecord,
     (rendition, file): (&str, &str),
@@ -63,7 +63,7 @@ pub(super) async fn file(
 }
 
 /// Call it for each served segment.
-pub(super) async fn count_viewer(app: &App, playable: &Playable, rendition: &str, number: u32) {
+pub(super) async fn count_viewer(app: &Library, playable: &Playable, rendition: &str, number: u32) {
     if number > 0 && rendition == LiveFormat::audio().as_str() {
         app.audiences.of(playable.id()).await.viewers().add_request(number);
     }
@@ -71,7 +71,7 @@ pub(super) async fn count_viewer(app: &App, playable: &Playable, rendition: &str
 
 /// Players give up on a missing segment, so a time without captions gets empty ones.
 async fn captions(
-    app: &App,
+    app: &Library,
     playable: &Playable,
     broadcast: &BroadcastRecord,
     file: &str,
@@ -105,7 +105,7 @@ fn missing() -> ApiError {
 
 /// The playlist contains no secret, so its compressed length reveals none.
 async fn playlist(
-    app: &App,
+    app: &Library,
     playable: &Playable,
     broadcast: &BroadcastRecord,
     kind: TrackKind,

@@ -22,13 +22,13 @@ use triton_records::{BroadcastRecord, CaptionRecord, DeckRecord, Published, Vide
 
 use super::{early_media, live_media};
 use crate::{
-    app::App,
     base::http::{
         admission::Shortage,
         immutable_content::{self, Content, ContentMeta},
         relay::relay,
     },
     library::{
+        Library,
         access::{Freshness, Playable},
         playback::{
             self,
@@ -52,7 +52,7 @@ const WITH_LADDER_QUERY: &str = "with-ladder";
               (status = 503, description = "The service is overloaded, and takes no new viewers. See `Retry-After`."))
 )]
 pub(super) async fn dash(
-    State(app): State<App>,
+    State(app): State<Library>,
     playable: Playable,
     shortage: Shortage,
     uri: Uri,
@@ -72,7 +72,7 @@ pub(super) async fn dash(
 }
 
 /// Players reload the manifest of such a video at the same address, so their first request cannot be told from the others.
-async fn is_growing(app: &App, playable: &Playable) -> Result<bool, ApiError> {
+async fn is_growing(app: &Library, playable: &Playable) -> Result<bool, ApiError> {
     Ok(playable.playing_broadcast().is_none() && find(app, playable.id()).await?.value.state == VideoState::Processing)
 }
 
@@ -85,7 +85,7 @@ async fn is_growing(app: &App, playable: &Playable) -> Result<bool, ApiError> {
               (status = 503, description = "The service is overloaded, and takes no new viewers. See `Retry-After`."))
 )]
 pub(super) async fn hls(
-    State(app): State<App>,
+    State(app): State<Library>,
     playable: Playable,
     shortage: Shortage,
     headers: HeaderMap,
@@ -106,7 +106,7 @@ pub(super) async fn hls(
     responses((status = 200, description = "The JPEG image.", content_type = "image/jpeg", body = Binary))
 )]
 pub(super) async fn poster(
-    State(app): State<App>,
+    State(app): State<Library>,
     playable: Playable,
     Query(PosterQuery { small }): Query<PosterQuery>,
     headers: HeaderMap,
@@ -146,7 +146,7 @@ pub(super) async fn poster(
     responses((status = 200, description = "The WebVTT file.", content_type = "text/vtt", body = String))
 )]
 pub(super) async fn storyboard(
-    State(app): State<App>,
+    State(app): State<Library>,
     playable: Playable,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
@@ -159,7 +159,7 @@ pub(super) async fn storyboard(
     responses((status = 200, description = "The JPEG image.", content_type = "image/jpeg", body = Binary))
 )]
 pub(super) async fn storyboard_sprite(
-    State(app): State<App>,
+    State(app): State<Library>,
     playable: Playable,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
@@ -197,7 +197,7 @@ pub(crate) struct MediaFile {
     )
 )]
 pub(super) async fn file(
-    State(app): State<App>,
+    State(app): State<Library>,
     playable: Playable,
     Path(MediaFile { generation, rendition, file }): Path<MediaFile>,
     uri: Uri,
@@ -219,7 +219,7 @@ pub(super) async fn file(
 }
 
 async fn final_file(
-    app: &App,
+    app: &Library,
     playable: &Playable,
     MediaFile { generation, rendition, file }: &MediaFile,
     uri: &Uri,
@@ -256,7 +256,7 @@ pub(crate) fn segment_type(rendition: &str) -> &'static str {
 }
 
 async fn media_playlist(
-    app: &App,
+    app: &Library,
     playable: &Playable,
     generation: Generation,
     rendition: &str,
@@ -273,7 +273,7 @@ async fn media_playlist(
 }
 
 async fn still_image(
-    app: &App,
+    app: &Library,
     playable: &Playable,
     file: &'static str,
     media_type: &'static str,
@@ -287,7 +287,7 @@ async fn still_image(
 
 /// Serves a blob of the current generation through the cache, because other viewers may request it, too.
 pub(crate) async fn serve_cached(
-    app: &App,
+    app: &Library,
     _: &Playable,
     key: &BlobKey,
     meta: ContentMeta,
@@ -304,7 +304,7 @@ pub(crate) async fn serve_cached(
 
 /// The current presentation of a video.
 pub(crate) async fn presentation(
-    app: &App,
+    app: &Library,
     playable: &Playable,
     choice: WhileEarly,
 ) -> Result<(Presentation, Published), ApiError> {

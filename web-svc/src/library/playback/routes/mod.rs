@@ -12,9 +12,9 @@ pub mod zip_stream;
 use triton_http::routes;
 use utoipa_axum::router::OpenApiRouter;
 
-use crate::app::App;
+use crate::library::Library;
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Library> {
     OpenApiRouter::new()
         .routes(routes!(download_route::download))
         .routes(routes!(download_route::download_episode))
@@ -22,7 +22,7 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .routes(routes!(zip_routes::of_selection))
 }
 
-pub(crate) fn media_routes() -> OpenApiRouter<App> {
+pub(crate) fn media_routes() -> OpenApiRouter<Library> {
     OpenApiRouter::new()
         .routes(routes!(media::dash))
         .routes(routes!(media::hls))

@@ -23,9 +23,9 @@ use triton_metadata::store::EntryListing;
 
 use super::zip_stream::{plain_name, zip};
 use crate::{
-    app::App,
     base::http::attachment::attachment,
     library::{
+        Library,
         access::{Authorized, Download, Downloader},
         collections::entries,
         videos::{details::checked_selection, routes::video_list::language},
@@ -44,7 +44,7 @@ use crate::{
     )
 )]
 pub(super) async fn of_collection(
-    State(app): State<App>,
+    State(app): State<Library>,
     mut downloader: Downloader,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
@@ -79,7 +79,7 @@ pub(super) async fn of_collection(
     )
 )]
 pub(super) async fn of_selection(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     Query(SelectionQuery { ids }): Query<SelectionQuery>,
 ) -> Result<Response, ApiError> {

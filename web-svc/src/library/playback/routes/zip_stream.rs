@@ -20,10 +20,7 @@ use zip::{
     write::{SimpleFileOptions, StreamWriter},
 };
 
-use crate::{
-    app::App,
-    library::{access::Downloader, playback::download_file::DownloadFile},
-};
+use crate::library::{Library, access::Downloader, playback::download_file::DownloadFile};
 
 /// The maximum length of a name without its number and extension, in bytes. File systems allow 255.
 const NAME_BYTES_MAX: usize = 200;
@@ -33,7 +30,7 @@ const DEVICES: [&str; 4] = ["con", "prn", "aux", "nul"];
 /// The bytes of a ZIP file with these videos. It breaks off if the downloader loses the right to one that is still to come,
 /// so that nobody takes it for complete.
 pub(super) fn zip(
-    app: App,
+    app: Library,
     downloader: Downloader,
     ids: Vec<VideoId>,
     is_numbered: bool,
@@ -44,7 +41,7 @@ pub(super) fn zip(
 
 /// Like [`zip`], but the file begins with these names and contents, and has the videos in a folder.
 pub(crate) fn zip_with_documents(
-    app: App,
+    app: Library,
     downloader: Downloader,
     documents: Vec<(String, Vec<u8>)>,
     ids: Vec<VideoId>,
@@ -62,7 +59,7 @@ fn pieces(archive: Archive) -> impl Stream<Item = io::Result<Bytes>> + Send {
 }
 
 struct Archive {
-    app: App,
+    app: Library,
     downloader: Downloader,
     documents: std::vec::IntoIter<(String, Vec<u8>)>,
     waiting: std::vec::IntoIter<VideoId>,
@@ -77,7 +74,7 @@ struct Archive {
 }
 
 impl Archive {
-    fn new(app: App, downloader: Downloader, ids: Vec<VideoId>) -> Self {
+    fn new(app: Library, downloader: Downloader, ids: Vec<VideoId>) -> Self {
         let (sender, output) = mpsc::channel();
         Self {
             app,

@@ -10,7 +10,7 @@ use triton_media::poster_size;
 use triton_metadata::store::StoreError;
 use triton_records::{CollectionRecord, StreamRecord, VideoRecord};
 
-use crate::{app::App, library::access::visible_video};
+use crate::library::{Library, access::visible_video};
 
 /// The maximum length of a description in a preview, in characters. Chats show two or three lines.
 const DESCRIPTION_CHARS_MAX: usize = 300;
@@ -25,7 +25,7 @@ pub enum Subject {
 
 impl Subject {
     /// Reads the subject of the page at `path`, which has no leading slash.
-    pub(super) async fn of(app: &App, path: &str) -> Result<Option<Self>, StoreError> {
+    pub(super) async fn of(app: &Library, path: &str) -> Result<Option<Self>, StoreError> {
         let path = path.trim_end_matches('/');
         if let Some(id) = path.trim_start_matches("embed/").strip_prefix("c/").and_then(|id| id.parse().ok()) {
             let collection = app.store.collection(id).await?.map(|collection| Box::new(collection.value));

@@ -17,7 +17,10 @@ use triton_records::{BlobSet, VideoRecord};
 use utoipa::{IntoParams, ToSchema};
 
 use super::link_preview::Subject;
-use crate::{app::App, base::http::cross_origin, library::site};
+use crate::{
+    base::http::cross_origin,
+    library::{Library, site},
+};
 
 /// The path of the oEmbed API.
 pub(super) const OEMBED: &str = "/oembed";
@@ -88,7 +91,7 @@ pub(super) struct Oembed {
     )
 )]
 pub(super) async fn oembed(
-    State(app): State<App>,
+    State(app): State<Library>,
     Query(query): Query<OembedQuery>,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
@@ -131,7 +134,7 @@ pub(super) async fn oembed(
 }
 
 /// The path and the size of the largest poster within the limits.
-async fn fitting_poster(app: &App, video: &VideoRecord, query: &OembedQuery) -> Option<(String, (u32, u32))> {
+async fn fitting_poster(app: &Library, video: &VideoRecord, query: &OembedQuery) -> Option<(String, (u32, u32))> {
     let (path, published) = (video.poster_path()?, video.published.as_ref()?);
     let fits = |size: (u32, u32)| fitted(size, query.maxwidth, query.maxheight) == size;
     let large = poster_size(published.width, published.height);

@@ -18,13 +18,17 @@ use triton_http::{ApiError, public_url::own_origin};
 use triton_metadata::store::StoreError;
 
 use super::link_preview;
-use crate::{app::App, base::http::immutable_content::IMMUTABLE, library::site};
+use crate::{
+    base::http::immutable_content::IMMUTABLE,
+    library::{Library, site},
+};
 
 const NOT_BUILT: &str = "This build does not contain the web page. Run `scripts/ui.sh`, then build web-svc again.\n";
+
 /// A copy of the only inline script of index.html.
 const INLINE_SCRIPT: &str = "early-requests.js";
 
-pub(crate) async fn page(State(app): State<App>, method: Method, uri: Uri, request: HeaderMap) -> Response {
+pub(crate) async fn page(State(app): State<Library>, method: Method, uri: Uri, request: HeaderMap) -> Response {
     let path = uri.path().trim_start_matches('/');
     let of_api = ["api", "media", "docs"].iter().any(|prefix| path.split('/').next() == Some(prefix));
     if of_api || !matches!(method, Method::GET | Method::HEAD) {
@@ -79,7 +83,7 @@ pub(crate) async fn page(State(app): State<App>, method: Method, uri: Uri, reque
 }
 
 /// The page for a step of a launch. It contains secrets, so other sites may not read it, and only `frames` may show it.
-pub(crate) async fn with_step(app: &App, step: &LtiStep, frames: &[String], request: &HeaderMap) -> Response {
+pub(crate) async fn with_step(app: &Library, step: &LtiStep, frames: &[String], request: &HeaderMap) -> Response {
     let Some(index) = (app.page_files)("index.html") else {
         return (StatusCode::SERVICE_UNAVAILABLE, NOT_BUILT).into_response();
     };
@@ -93,7 +97,7 @@ pub(crate) async fn with_step(app: &App, step: &LtiStep, frames: &[String], requ
 }
 
 /// The sites of the platform, if this is a page of one of its courses. Such a page ignores cookies, and has no menu.
-async fn frames_of_course(app: &App, path: &str) -> Result<Option<Vec<String>>, StoreError> {
+async fn frames_of_course(app: &Library, path: &str) -> Result<Option<Vec<String>>, StoreError> {
     let id = path.strip_prefix(lti::route::COURSE_PAGES).and_then(|rest| rest.split('/').next()?.parse().ok());
     let Some(id) = id else { return Ok(None) };
     let Some(course) = app.store.collection(id).await?.and_then(|collection| collection.value.course) else {
@@ -103,7 +107,7 @@ async fn frames_of_course(app: &App, path: &str) -> Result<Option<Vec<String>>, 
 }
 
 /// Allows browsers to load resources only from this service, and media also from its cache.
-fn source_policy(app: &App) -> String {
+fn source_policy(app: &Library) -> String {
     let cache = app.media_url.as_ref().map(|url| format!(" {url}")).unwrap_or_default();
     let inline = (app.page_files)(INLINE_SCRIPT)
         .map(|script| format!(" 'sha256-{}'", STANDARD.encode(script.metadata.sha256_hash())))
@@ -116,7 +120,7 @@ fn source_policy(app: &App) -> String {
 }
 
 /// The header that lets only these sites show a page in a frame.
-fn policy_for(app: &App, frames: &[String]) -> HeaderMap {
+fn policy_for(app: &Library, frames: &[String]) -> HeaderMap {
     let sources = if frames.is_empty() { "'none'".to_owned() } else { frames.join(" ") };
     let policy = HeaderValue::try_from(format!("{}; frame-ancestors {sources}", source_policy(app)));
     let policy = policy.unwrap_or(HeaderValue::from_static("default-src 'none'; frame-ancestors 'none'"));
@@ -136,14 +140,14 @@ pub fn without_punctuation(path: &str) -> Option<&str> {
 }
 
 /// The compressed form of a file, which the build of the page has made.
-fn compressed(app: &App, path: &str, request: &HeaderMap) -> Option<EmbeddedFile> {
+fn compressed(app: &Library, path: &str, request: &HeaderMap) -> Option<EmbeddedFile> {
     let accepted = request.get(header::ACCEPT_ENCODING)?.to_str().ok()?;
     let accepts_gzip = accepted.split(',').any(|coding| coding.trim() == "gzip");
     accepts_gzip.then(|| (app.page_files)(&format!("{path}.gz")))?
 }
 
 /// Adds the settings of the site and the tags for link previews to the page. Without them, the page still works.
-async fn with_tags(app: &App, path: &str, index: &[u8], request: &HeaderMap) -> Option<String> {
+async fn with_tags(app: &Library, path: &str, index: &[u8], request: &HeaderMap) -> Option<String> {
     let warn = |error: &StoreError| tracing::warn!(%error, "cannot add the settings or the link preview to a page");
     let site = site::read(&app.store).await.inspect_err(warn).ok()?;
     let subject = link_preview::Subject::of(app, path).await.inspect_err(warn).ok().flatten();
@@ -165,7 +169,7 @@ pub fn is_embed(path: &str) -> bool {
 /// The answer with a file of the page. `path` is the requested path, from which only embeds may be shown in frames of
 /// other sites.
 fn answer(
-    app: &App,
+    app: &Library,
     path: &str,
     file: &str,
     content: Cow<'static, [u8]>,

@@ -20,12 +20,12 @@ use triton_http::{
 };
 
 use crate::{
-    app::App,
     base::http::{
         fair_permits::FairPermits,
         immutable_content::{Content, ContentMeta, IMMUTABLE, etag},
     },
     library::{
+        Library,
         site::{self, Changed, logo},
         videos::routes::posters::read_body,
     },
@@ -42,7 +42,7 @@ type Saved = (Option<Extension<AuditDetail>>, Json<Site>);
     get, path = route::SITE, tag = "site", operation_id = "showSite",
     responses((status = 200, description = "The settings.", body = Site))
 )]
-pub(super) async fn show(State(app): State<App>) -> Result<Json<Site>, ApiError> {
+pub(super) async fn show(State(app): State<Library>) -> Result<Json<Site>, ApiError> {
     Ok(Json(site::read(&app.store).await?))
 }
 
@@ -56,7 +56,7 @@ pub(super) async fn show(State(app): State<App>) -> Result<Json<Site>, ApiError>
         (status = 422, description = "A value is invalid. Nothing was changed."),
     )
 )]
-pub(super) async fn edit(State(app): State<App>, caller: Identity, request: Request) -> Result<Saved, ApiError> {
+pub(super) async fn edit(State(app): State<Library>, caller: Identity, request: Request) -> Result<Saved, ApiError> {
     let request = from_admin(&caller, request).await?;
     let Json(patch) = <Json<SitePatch> as FromRequest<()>>::from_request(request, &()).await?;
     site::edit(&app, &patch).await.map(saved)
@@ -72,7 +72,7 @@ pub(super) async fn edit(State(app): State<App>, caller: Identity, request: Requ
         (status = 404, description = "The site has no logo of its own."),
     )
 )]
-pub(super) async fn show_logo(State(app): State<App>, uri: Uri, request: HeaderMap) -> Result<Response, ApiError> {
+pub(super) async fn show_logo(State(app): State<Library>, uri: Uri, request: HeaderMap) -> Result<Response, ApiError> {
     let logo = logo::read(&app.store).await?.ok_or_else(|| ApiError::not_found("The site has no logo of its own."))?;
     let version = logo::version_of(&logo);
     let is_versioned = uri.query().and_then(|query| query.strip_prefix("v=")) == Some(&version);
@@ -97,7 +97,11 @@ pub(super) async fn show_logo(State(app): State<App>, uri: Uri, request: HeaderM
         (status = 422, description = "The file is not a PNG, JPEG or WebP picture."),
     )
 )]
-pub(super) async fn put_logo(State(app): State<App>, caller: Identity, request: Request) -> Result<Saved, ApiError> {
+pub(super) async fn put_logo(
+    State(app): State<Library>,
+    caller: Identity,
+    request: Request,
+) -> Result<Saved, ApiError> {
     let request = from_admin(&caller, request).await?;
     let Some(_permit) = REQUESTS.try_acquire(caller.user_id()) else {
         unread_body::drain_request(request).await;
@@ -115,7 +119,7 @@ pub(super) async fn put_logo(State(app): State<App>, caller: Identity, request: 
         (status = 403, description = "Only administrators can change the logo."),
     )
 )]
-pub(super) async fn delete_logo(State(app): State<App>, caller: Identity) -> Result<Saved, ApiError> {
+pub(super) async fn delete_logo(State(app): State<Library>, caller: Identity) -> Result<Saved, ApiError> {
     caller.require_admin()?;
     logo::remove(&app).await.map(saved)
 }

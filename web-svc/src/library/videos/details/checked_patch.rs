@@ -9,12 +9,10 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_records::{CollectionRecord, Event, People, Title, VideoRecord, checked_tags, folded_tag};
 
-use crate::{
-    app::App,
-    library::{
-        access::{AuthorizedCollection, Manage, Permit},
-        collections::{entries, people},
-    },
+use crate::library::{
+    Library,
+    access::{AuthorizedCollection, Manage, Permit},
+    collections::{entries, people},
 };
 
 /// A patch whose names have been looked up.
@@ -37,7 +35,7 @@ pub(crate) fn checked_time(field: &str, time: Timestamp) -> Result<Timestamp, Re
 
 impl CheckedPatch {
     pub(crate) async fn of(
-        app: &App,
+        app: &Library,
         caller: &Identity,
         mut patch: VideoPatch,
         videos: &[VideoRecord],
@@ -76,7 +74,7 @@ impl CheckedPatch {
     /// The changed video, and the changes that administrators can look up.
     pub(crate) async fn apply(
         &self,
-        app: &App,
+        app: &Library,
         caller: &Identity,
         before: &VideoRecord,
     ) -> Result<(VideoRecord, Vec<NotedChange>), ApiError> {
@@ -138,7 +136,7 @@ impl CheckedPatch {
 }
 
 /// Looks up the new owner, and checks that the videos fit into their quota.
-async fn new_owner(app: &App, caller: &Identity, name: &str, videos: &[VideoRecord]) -> Result<UserId, ApiError> {
+async fn new_owner(app: &Library, caller: &Identity, name: &str, videos: &[VideoRecord]) -> Result<UserId, ApiError> {
     for video in videos {
         Permit::of_owner(caller, video, app.now())?;
     }
@@ -156,7 +154,7 @@ async fn new_owner(app: &App, caller: &Identity, name: &str, videos: &[VideoReco
     Ok(owner)
 }
 
-fn require_features(app: &App, before: &VideoRecord, after: &VideoRecord) -> Result<(), ApiError> {
+fn require_features(app: &Library, before: &VideoRecord, after: &VideoRecord) -> Result<(), ApiError> {
     for (is_used, feature) in [
         (after.visibility.is_restricted() && after.visibility != before.visibility, Feature::Accounts),
         (after.downloads_off && !before.downloads_off, Feature::DownloadSwitch),

@@ -17,9 +17,9 @@ use triton_metadata::{
 use triton_records::{People, RecordKey, VideoRecord};
 
 use crate::{
-    app::App,
     base::events::causes,
     library::{
+        Library,
         access::{Authorized, Manage, require_on_collection},
         collections::{self, entries},
     },
@@ -34,7 +34,7 @@ const BATCH_BYTES_MAX: usize = 300 * 1024;
 
 /// An edit that the caller may make to all of its videos.
 pub(crate) struct Edit<'a> {
-    app: &'a App,
+    app: &'a Library,
     caller: &'a Identity,
     patch: CheckedPatch,
     /// The videos as they will be.
@@ -55,7 +55,7 @@ pub(crate) fn checked_selection(mut ids: Vec<VideoId>) -> Result<Vec<VideoId>, A
 impl<'a> Edit<'a> {
     /// Checks the rights, the patch, and the room in the new home and in the new owner's quota.
     pub(crate) async fn check(
-        app: &'a App,
+        app: &'a Library,
         caller: &'a Identity,
         ids: &[VideoId],
         patch: VideoPatch,
@@ -134,7 +134,7 @@ impl<'a> Edit<'a> {
 
 /// A video that the caller may change. The upload of a form ends by writing its own details into the record, which would
 /// replace earlier changes.
-async fn changeable(app: &App, caller: &Identity, id: VideoId) -> Result<Stored<VideoRecord>, ApiError> {
+async fn changeable(app: &Library, caller: &Identity, id: VideoId) -> Result<Stored<VideoRecord>, ApiError> {
     let video = Authorized::<Manage>::of(app, caller, id).await?.video;
     if video.value.receiving_process.is_some() {
         video.value.check_received()?;

@@ -21,7 +21,7 @@ use triton_http::{ApiError, background::BackgroundWork, monitoring::trace::Opera
 use triton_records::{Event, Line, VideoRecord};
 
 use super::{apply_to, generation, timelines};
-use crate::app::App;
+use crate::library::Library;
 
 /// The time between two checks while there is a backlog, and while there is none.
 const BUSY_INTERVAL: Duration = Duration::from_millis(250);
@@ -33,7 +33,7 @@ const BEGINNING_MAX: usize = 16;
 
 /// The videos of the backlog that this process is about to begin.
 #[derive(Debug, Clone, Default)]
-pub struct Beginning(Arc<Mutex<HashSet<VideoId>>>);
+pub(crate) struct Beginning(Arc<Mutex<HashSet<VideoId>>>);
 
 /// Removes a video from [`Beginning`] when it is dropped.
 struct Claim(Beginning, VideoId);
@@ -60,12 +60,12 @@ enum Cause {
 }
 
 /// Lets a waiting video play soon, because somebody wants to watch it.
-pub(crate) fn hurry(app: &App, video: &VideoRecord) {
+pub(crate) fn hurry(app: &Library, video: &VideoRecord) {
     begin_soon(app, video, Cause::Viewer);
 }
 
 /// Begins a video whose work has changed, if it is in the backlog.
-pub(super) fn begin_changed(app: &App, video: &VideoRecord) {
+pub(super) fn begin_changed(app: &Library, video: &VideoRecord) {
     begin_soon(app, video, Cause::Work);
 }
 
@@ -73,7 +73,7 @@ fn waits(video: &VideoRecord) -> bool {
     video.state == VideoState::Queued || (video.state == VideoState::Processing && video.published.is_none())
 }
 
-fn begin_soon(app: &App, video: &VideoRecord, cause: Cause) {
+fn begin_soon(app: &Library, video: &VideoRecord, cause: Cause) {
     if waits(video)
         && let Some(claim) = app.beginning.claim(video.id)
     {
@@ -84,7 +84,7 @@ fn begin_soon(app: &App, video: &VideoRecord, cause: Cause) {
 
 /// Begins the videos of the backlog, the newest first. Only the leader runs this.
 pub(crate) struct Backlog {
-    app: App,
+    app: Library,
     pause: Duration,
     /// Videos that could not begin. They must not block the others.
     postponed: HashSet<VideoId>,
@@ -92,7 +92,7 @@ pub(crate) struct Backlog {
 }
 
 impl Backlog {
-    pub(crate) fn new(app: App) -> Self {
+    pub(crate) fn new(app: Library) -> Self {
         Self { app, pause: Duration::ZERO, postponed: HashSet::new(), last_attempt: Instant::now() }
     }
 
@@ -134,12 +134,12 @@ impl BackgroundWork for Backlog {
 }
 
 /// Returns false if the video has to be tried again.
-async fn begin(app: &App, claim: Claim, cause: Cause) -> bool {
+async fn begin(app: &Library, claim: Claim, cause: Cause) -> bool {
     let begun = Box::pin(try_begin(app, claim.1, cause)).await;
     begun.inspect_err(|error| tracing::warn!(video.id = %claim.1, ?error, "cannot begin to encode a video yet")).is_ok()
 }
 
-async fn try_begin(app: &App, id: VideoId, cause: Cause) -> Result<(), ApiError> {
+async fn try_begin(app: &Library, id: VideoId, cause: Cause) -> Result<(), ApiError> {
     let video = app.store.video(id).await?.map(|video| video.value);
     let Some(video) = video.filter(waits) else { return Ok(()) };
     let begun = match app.store.plan(id, video.generation).await? {
@@ -155,14 +155,14 @@ async fn try_begin(app: &App, id: VideoId, cause: Cause) -> Result<(), ApiError>
     begun.or_else(|error| if error.kind() == ProblemType::Conflict { Ok(()) } else { Err(error) })
 }
 
-async fn queue_traced(app: &App, video: &VideoRecord, is_bulk: bool) -> Result<VideoRecord, ApiError> {
+async fn queue_traced(app: &Library, video: &VideoRecord, is_bulk: bool) -> Result<VideoRecord, ApiError> {
     let stored = timelines::trace_of(&app.store, video.id, video.next_generation()).await;
     let mut operation = Operation::step("plan", video.id, stored.as_deref());
     let queued = queue(app, video, is_bulk).instrument(operation.span()).await;
     queued.inspect_err(|_| operation.fail())
 }
 
-async fn queue(app: &App, video: &VideoRecord, is_bulk: bool) -> Result<VideoRecord, ApiError> {
+async fn queue(app: &Library, video: &VideoRecord, is_bulk: bool) -> Result<VideoRecord, ApiError> {
     let since = app.now();
     match generation::plan(app, video).await? {
         Ok(plan) => generation::begin(app, video, &plan, since, is_bulk, |_| Ok(())).await,

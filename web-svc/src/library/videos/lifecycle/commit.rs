@@ -17,9 +17,11 @@ use triton_ring::RingError;
 
 use super::{backlog, generation::delete_jobs};
 use crate::{
-    app::App,
     base::events,
-    library::videos::{over_quota, store_blob},
+    library::{
+        Library,
+        videos::{over_quota, store_blob},
+    },
 };
 
 /// The time for which deleted blobs stay available, so that clients can finish reading them.
@@ -32,7 +34,7 @@ impl<E: From<Refusal> + From<JournalError> + From<StoreError> + From<RingError>>
 
 /// A change of a video on its way to the journal. If it is dropped before its follow-up, the blobs that were stored for it go.
 pub(crate) struct Commit<'a> {
-    app: &'a App,
+    app: &'a Library,
     before: Box<Stored<VideoRecord>>,
     after: Box<VideoRecord>,
     /// Keeps other videos from taking the same space.
@@ -43,7 +45,7 @@ pub(crate) struct Commit<'a> {
 impl<'a> Commit<'a> {
     /// The caller commits the change, and then calls [`Self::follow_up`].
     pub(crate) async fn prepare<E: CommitError>(
-        app: &'a App,
+        app: &'a Library,
         before: Stored<VideoRecord>,
         after: VideoRecord,
     ) -> Result<(Self, Change), E> {
@@ -118,7 +120,7 @@ impl Drop for Commit<'_> {
 }
 
 /// Deletes the new captions, posters and notes of a failed commit. Only a later revision proves that it cannot arrive any more.
-async fn discard(app: App, id: VideoId, before: Revision, added: BTreeSet<BlobSet>) {
+async fn discard(app: Library, id: VideoId, before: Revision, added: BTreeSet<BlobSet>) {
     let owned = match app.store.video(id).await {
         Ok(Some(video)) if video.revision > before => video.value.blobs(),
         Ok(None) => BTreeSet::new(),
@@ -134,7 +136,7 @@ async fn discard(app: App, id: VideoId, before: Revision, added: BTreeSet<BlobSe
 }
 
 /// Stores a note about the edits if the video needs a new one.
-pub(crate) async fn store_note(app: &App, video: &mut VideoRecord) -> Result<(), RingError> {
+pub(crate) async fn store_note(app: &Library, video: &mut VideoRecord) -> Result<(), RingError> {
     if let Some((name, content)) = video.missing_note() {
         store_blob(app, video.id, BlobSet::Note(name.clone()), content.into()).await?;
         // Only uploads refuse this, and they have no edits.
@@ -144,7 +146,7 @@ pub(crate) async fn store_note(app: &App, video: &mut VideoRecord) -> Result<(),
 }
 
 /// The change that deletes everything that `before` owns and `after` does not. Without `after`, the video ends.
-pub(super) async fn trash(app: &App, before: &Media, after: Option<&Media>) -> Result<Change, JournalError> {
+pub(super) async fn trash(app: &Library, before: &Media, after: Option<&Media>) -> Result<Change, JournalError> {
     let (id, mut change) = (before.id, Change::new());
     let empty = || TrashRecord::of_original(id, 0, app.now() + TRASH_GRACE);
     let mut captions = empty();

@@ -5,13 +5,13 @@ use triton_api::{Generation, VideoId, rest::editing::TimeRange};
 use triton_records::{BlobSet, CaptionRecord, CaptionSources, Media, MovedCaptions};
 use triton_ring::RingError;
 
-use crate::{
-    app::App,
-    library::videos::{captions::STORED_BYTES_MAX, store_blob},
+use crate::library::{
+    Library,
+    videos::{captions::STORED_BYTES_MAX, store_blob},
 };
 
 /// Reads the complete captions, with the corrections that people have made since the last cut.
-pub(crate) async fn read(app: &App, id: VideoId, sources: CaptionSources<'_>) -> Result<Option<String>, RingError> {
+pub(crate) async fn read(app: &Library, id: VideoId, sources: CaptionSources<'_>) -> Result<Option<String>, RingError> {
     let text =
         |record| OptionFuture::from(Option::map(record, |record| read_blob(app, id, Generation::new(0), record)));
     Ok(sources.join(text(sources.complete).await.transpose()?, text(sources.corrected).await.transpose()?))
@@ -19,7 +19,7 @@ pub(crate) async fn read(app: &App, id: VideoId, sources: CaptionSources<'_>) ->
 
 /// Reads stored captions.
 pub(crate) async fn read_blob(
-    app: &App,
+    app: &Library,
     id: VideoId,
     generation: Generation,
     record: &CaptionRecord,
@@ -30,7 +30,7 @@ pub(crate) async fn read_blob(
 
 /// Stores the captions for these cuts. Empty ones undo all cuts.
 pub(crate) async fn move_captions(
-    app: &App,
+    app: &Library,
     video: &Media,
     keep: &[TimeRange],
 ) -> Result<Vec<MovedCaptions>, RingError> {

@@ -13,18 +13,16 @@ use triton_metadata::{
 use triton_records::{Event, Published, RecordKey, VideoRecord};
 
 use super::{complete_captions::move_captions, edit};
-use crate::{
-    app::App,
-    library::{
-        access::{Manage, Permit},
-        playback::presentation,
-        videos::find,
-    },
+use crate::library::{
+    Library,
+    access::{Manage, Permit},
+    playback::presentation,
+    videos::find,
 };
 
 /// Queues a generation with only these parts. Viewers get the present one until it is complete.
 pub(crate) async fn set(
-    app: &App,
+    app: &Library,
     permit: &Permit<Manage>,
     keep: &[TimeRange],
     generation: Option<Generation>,
@@ -46,14 +44,14 @@ pub(crate) async fn set(
 }
 
 /// Publishes the generation without cuts again, and drops pending cuts.
-pub(crate) async fn undo(app: &App, permit: &Permit<Manage>) -> Result<Stored<VideoRecord>, ApiError> {
+pub(crate) async fn undo(app: &Library, permit: &Permit<Manage>) -> Result<Stored<VideoRecord>, ApiError> {
     edit(app, permit.id(), |video| without_cuts(app, video.value)).await?;
     find(app, permit.id()).await
 }
 
 /// The plan that cuts a generation; `None` if that was deleted just now.
 pub(crate) async fn plan(
-    app: &App,
+    app: &Library,
     id: VideoId,
     uncut: &Published,
     keep: &[TimeRange],
@@ -62,7 +60,7 @@ pub(crate) async fn plan(
     Ok(app.store.plan(id, uncut.generation).await?.map(|plan| plan.with_cuts(&presentation, keep)))
 }
 
-async fn without_cuts(app: &App, mut video: VideoRecord) -> Result<VideoRecord, ApiError> {
+async fn without_cuts(app: &Library, mut video: VideoRecord) -> Result<VideoRecord, ApiError> {
     if video.cuts.is_none() {
         return Ok(video.check_received().map(|()| video)?);
     }

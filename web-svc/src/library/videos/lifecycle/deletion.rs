@@ -13,9 +13,9 @@ use triton_records::{ConfirmedTime, Event, Media, RecordKey, VideoRecord};
 
 use super::{apply_to, commit::trash, edit, generation::delete_jobs};
 use crate::{
-    app::App,
     base::events,
     library::{
+        Library,
         access::{Manage, Own, Permit},
         links::link_key,
         videos::find,
@@ -30,7 +30,7 @@ const EXPIRED_ROUND_MAX: u32 = 32;
 
 /// Deletes a completely uploaded video, if `check` accepts its revision. It can be restored for 30 days.
 pub(crate) async fn delete(
-    app: &App,
+    app: &Library,
     permit: &Permit<Manage>,
     check: impl Fn(Revision) -> Result<(), ApiError>,
 ) -> Result<(), ApiError> {
@@ -45,7 +45,7 @@ pub(crate) async fn delete(
 /// Permanently deletes a video and everything that belongs to it, if `check` accepts it. If a form is still uploading
 /// the video, call `delete_cancelled_form` afterwards, because the record does not tell the number of parts yet.
 pub(crate) async fn delete_permanently(
-    app: &App,
+    app: &Library,
     permit: &Permit<Own>,
     check: impl Fn(&Stored<VideoRecord>) -> Result<(), ApiError>,
 ) -> Result<(), ApiError> {
@@ -71,7 +71,7 @@ pub(crate) async fn delete_permanently(
 }
 
 /// Permanently deletes videos that can no longer be restored.
-pub(crate) async fn delete_expired(app: &App, time: ConfirmedTime) -> Result<(), StoreError> {
+pub(crate) async fn delete_expired(app: &Library, time: ConfirmedTime) -> Result<(), StoreError> {
     let before = time.date - RESTORABLE_FOR;
     for id in app.store.videos_deleted_before(before, time.settled_revision, EXPIRED_ROUND_MAX).await? {
         // Somebody may restore the video at the last moment.
@@ -87,7 +87,7 @@ pub(crate) async fn delete_expired(app: &App, time: ConfirmedTime) -> Result<(),
 }
 
 /// Ends the early renditions that open players have had long enough, and deletes their jobs.
-pub(crate) async fn end_early_renditions(app: &App) -> Result<(), StoreError> {
+pub(crate) async fn end_early_renditions(app: &Library) -> Result<(), StoreError> {
     let before = app.now() - Media::EARLY_KEPT_FOR;
     for (id, generation) in app.store.expired_early(before, EXPIRED_ROUND_MAX).await? {
         let end = async {
@@ -104,7 +104,7 @@ pub(crate) async fn end_early_renditions(app: &App) -> Result<(), StoreError> {
 
 /// Deletes the former files that can no longer be brought back. Its commits also write missing notes, as after an upgrade. This is
 /// slow in a large library.
-pub(crate) async fn tidy_edited_videos(app: &App) -> Result<(), StoreError> {
+pub(crate) async fn tidy_edited_videos(app: &Library) -> Result<(), StoreError> {
     let time = app.confirmed_time().await?;
     for id in app.store.edited_videos().await?.into_iter().take_while(|_| !app.shutdown.is_cancelled()) {
         let tidied = edit(app, id, async |Stored { mut value, revision }| {

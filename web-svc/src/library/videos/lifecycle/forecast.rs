@@ -11,7 +11,7 @@ use triton_api::{VideoId, rest::video::VideoState};
 use triton_metadata::store::StoreError;
 use triton_records::VideoRecord;
 
-use crate::app::App;
+use crate::library::Library;
 
 /// A reading is used for this time, or for this many times as long as it took.
 const AGE_MIN: Duration = Duration::from_secs(2);
@@ -19,7 +19,7 @@ const AGE_FACTOR: u32 = 50;
 
 /// The latest reading. Cloning is cheap.
 #[derive(Clone, Default)]
-pub struct Forecast(Arc<Mutex<Option<Reading>>>);
+pub(crate) struct Forecast(Arc<Mutex<Option<Reading>>>);
 
 struct Reading {
     slot_times: HashMap<VideoId, Duration>,
@@ -27,7 +27,7 @@ struct Reading {
 }
 
 /// `None` if the video does not wait, or if nothing shows the speed of the workers.
-pub(crate) async fn ready_in_minutes(app: &App, video: &VideoRecord) -> Result<Option<u32>, StoreError> {
+pub(crate) async fn ready_in_minutes(app: &Library, video: &VideoRecord) -> Result<Option<u32>, StoreError> {
     if !matches!(video.state, VideoState::Queued | VideoState::Processing) || video.arriving().is_some() {
         return Ok(None);
     }

@@ -19,10 +19,10 @@ use triton_records::{
 use triton_ring::RingError;
 
 use super::{CommitError, cuts, edit, timelines};
-use crate::app::App;
+use crate::library::Library;
 
 /// Plans the work that a video needs next.
-pub(crate) async fn plan(app: &App, video: &VideoRecord) -> Result<Result<Plan, Refusal>, ApiError> {
+pub(crate) async fn plan(app: &Library, video: &VideoRecord) -> Result<Result<Plan, Refusal>, ApiError> {
     if let Work::Cut(uncut, keep) = video.work()
         && let Some(plan) = cuts::plan(app, video.id, uncut, keep).await?
     {
@@ -56,7 +56,7 @@ pub(crate) async fn plan(app: &App, video: &VideoRecord) -> Result<Result<Plan, 
 /// # Errors
 /// [`JournalError::Conflict`] if the video was deleted or edited, or if another process was faster.
 pub(crate) async fn begin<E: CommitError>(
-    app: &App,
+    app: &Library,
     before: &VideoRecord,
     plan: &Plan,
     planned_since: Timestamp,
@@ -84,7 +84,7 @@ pub(crate) async fn begin<E: CommitError>(
 }
 
 /// Restored metadata may not know a number that was used since. Its jobs would adopt the segments of other cuts.
-async fn with_unused_number<E: CommitError>(app: &App, video: &VideoRecord, plan: &Plan) -> Result<VideoRecord, E> {
+async fn with_unused_number<E: CommitError>(app: &Library, video: &VideoRecord, plan: &Plan) -> Result<VideoRecord, E> {
     let next = video.next_generation();
     // The first generation is always the whole first file.
     if next <= Generation::new(1) || !is_taken(app, video.id, next, plan).await? {
@@ -100,14 +100,14 @@ async fn with_unused_number<E: CommitError>(app: &App, video: &VideoRecord, plan
     Ok(skipped)
 }
 
-async fn is_taken(app: &App, id: VideoId, generation: Generation, plan: &Plan) -> Result<bool, RingError> {
+async fn is_taken(app: &Library, id: VideoId, generation: Generation, plan: &Plan) -> Result<bool, RingError> {
     let keys = TrashRecord::of_plan(id, generation, plan, app.now()).first_keys();
     let answers = try_join_all(keys.iter().map(|key| app.ring.is_taken(key))).await?;
     Ok(answers.contains(&true))
 }
 
 /// Adds the early renditions if viewers get the next generation while it is encoded.
-fn with_early_if_shown(app: &App, before: &VideoRecord, plan: &Plan) -> Plan {
+fn with_early_if_shown(app: &Library, before: &VideoRecord, plan: &Plan) -> Plan {
     let next = before.next_generation();
     let mut planned = before.clone();
     let is_shown = planned.apply(Event::Planned(next), app.now()).is_ok() && planned.may_grow(next);
@@ -117,7 +117,7 @@ fn with_early_if_shown(app: &App, before: &VideoRecord, plan: &Plan) -> Plan {
 
 /// Existing records are kept. If two processes with different settings do this at once, the first plan counts.
 async fn write_jobs(
-    app: &App,
+    app: &Library,
     id: VideoId,
     plan: &Plan,
     place: QueuePlace,
@@ -142,7 +142,7 @@ async fn write_jobs(
 }
 
 /// Moves the jobs that let a waiting video play to the front of the queue.
-pub(super) async fn bring_forward(app: &App, video: &VideoRecord, plan: &Plan) -> Result<(), ApiError> {
+pub(super) async fn bring_forward(app: &Library, video: &VideoRecord, plan: &Plan) -> Result<(), ApiError> {
     let poster = RecordKey::job(video.id, video.generation, &JobKind::Poster.to_string());
     let poster = app.store.get::<JobRecord>(&poster).await?;
     // The poster has a head start whenever its video has one.
@@ -167,7 +167,7 @@ pub(super) async fn bring_forward(app: &App, video: &VideoRecord, plan: &Plan) -
 }
 
 /// Deletes those jobs of a generation that their video does not need. Workers lose their leases on them.
-pub(crate) async fn delete_jobs(app: &App, id: VideoId, generation: Generation) -> Result<(), JournalError> {
+pub(crate) async fn delete_jobs(app: &Library, id: VideoId, generation: Generation) -> Result<(), JournalError> {
     // The video is read last, so it knows every job here.
     let mut jobs = app.store.jobs_of(id, generation).await.map_err(JournalError::Unavailable)?;
     if !jobs.is_empty()

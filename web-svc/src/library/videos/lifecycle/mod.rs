@@ -21,16 +21,16 @@ use triton_metadata::{journal::decide, store::Stored};
 use triton_records::{Event, VideoRecord};
 
 use super::{find, find_changeable};
-use crate::{
-    app::App,
-    library::access::{Manage, Permit},
+use crate::library::{
+    Library,
+    access::{Manage, Permit},
 };
 
 pub(crate) use commit::{Commit, CommitError, store_note};
 
 /// Commits an event that somebody has asked for.
 pub(crate) async fn apply(
-    app: &App,
+    app: &Library,
     permit: &Permit<Manage>,
     event: Event<'_>,
 ) -> Result<Stored<VideoRecord>, ApiError> {
@@ -40,7 +40,7 @@ pub(crate) async fn apply(
 }
 
 /// Commits an event of the service's own work.
-pub(crate) async fn apply_to<E: CommitError>(app: &App, id: VideoId, event: Event<'_>) -> Result<VideoRecord, E> {
+pub(crate) async fn apply_to<E: CommitError>(app: &Library, id: VideoId, event: Event<'_>) -> Result<VideoRecord, E> {
     edit(app, id, |Stored { mut value, .. }| {
         std::future::ready(value.apply(event.clone(), app.now()).map(|()| value).map_err(E::from))
     })
@@ -50,7 +50,7 @@ pub(crate) async fn apply_to<E: CommitError>(app: &App, id: VideoId, event: Even
 /// Commits the record that `edit` makes of the current one. `edit` runs again if another change was faster, and has to store new
 /// blobs under new names each time.
 pub(crate) async fn edit<E: CommitError, F: Future<Output = Result<VideoRecord, E>>>(
-    app: &App,
+    app: &Library,
     id: VideoId,
     edit: impl Fn(Stored<VideoRecord>) -> F,
 ) -> Result<VideoRecord, E> {

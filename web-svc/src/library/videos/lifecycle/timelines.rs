@@ -15,7 +15,7 @@ use triton_metadata::{
 };
 use triton_records::{JobRecord, RecordKey, TimelineRecord, UploadRecord, VideoRecord};
 
-use crate::app::App;
+use crate::library::Library;
 
 pub(crate) async fn view(store: &Store, video: &VideoRecord) -> Result<WorkTimeline, StoreError> {
     let record = read(store, video.id).await.filter(|record| is_current(video, record.generation));
@@ -36,14 +36,19 @@ pub(crate) async fn trace_of(store: &Store, id: VideoId, generation: Generation)
 }
 
 /// A timeline that begins with this upload, in the current trace.
-pub(crate) fn of_upload(app: &App, upload: &VideoRecord, generation: Generation, until: Timestamp) -> TimelineRecord {
+pub(crate) fn of_upload(
+    app: &Library,
+    upload: &VideoRecord,
+    generation: Generation,
+    until: Timestamp,
+) -> TimelineRecord {
     let mut record = TimelineRecord::new(generation, trace::current(), until);
     record.add_step(TimelineRecord::UPLOAD, app.membership.own_machine(), upload.created_at..until);
     record
 }
 
 /// The timeline of the next generation, which this process has planned `since` that time.
-pub(super) async fn with_plan(app: &App, video: &VideoRecord, since: Timestamp) -> TimelineRecord {
+pub(super) async fn with_plan(app: &Library, video: &VideoRecord, since: Timestamp) -> TimelineRecord {
     let generation = video.next_generation();
     let current = trace::current();
     let trace_id = |traceparent: &Option<String>| traceparent.as_deref().and_then(trace::id_of);
@@ -67,7 +72,7 @@ pub(crate) async fn note_failure(store: &Store, journal: &dyn Journal, job: &Job
 }
 
 /// Notes that this process could not plan the next generation.
-pub(super) async fn note_failed_plan(app: &App, video: &VideoRecord, error: &str) {
+pub(super) async fn note_failed_plan(app: &Library, video: &VideoRecord, error: &str) {
     let add = |record: &mut TimelineRecord| {
         record.add_failure(TimelineRecord::PLAN, app.membership.own_machine(), error, app.now());
     };
@@ -75,7 +80,7 @@ pub(super) async fn note_failed_plan(app: &App, video: &VideoRecord, error: &str
 }
 
 /// Keeps the steps of a generation after this job has published it, or has failed it.
-pub(crate) async fn note_end(app: &App, last: &JobRecord) {
+pub(crate) async fn note_end(app: &Library, last: &JobRecord) {
     let Ok(jobs) = jobs(&app.store, last.video_id, last.generation).await else { return };
     let keep = |record: &mut TimelineRecord| record.keep_steps(&jobs, app.now());
     note(&app.store, &*app.journal, last.video_id, last.generation, &keep).await;

@@ -20,9 +20,9 @@ use triton_http::{
 
 use super::video_list::page_limit;
 use crate::{
-    app::App,
     base::http::cursors::{cursor, fields, invalid_cursor},
     library::{
+        Library,
         access::{Authorized, Viewer, Watch, view},
         videos::watch_positions::{self, Place, Watched},
     },
@@ -39,7 +39,7 @@ use crate::{
     )
 )]
 pub(crate) async fn put(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { video, .. }: Authorized<Watch>,
     Viewer(person): Viewer,
     Query(VersionQuery { generation }): Query<VersionQuery>,
@@ -59,7 +59,7 @@ pub(crate) async fn put(
     )
 )]
 pub(crate) async fn delete(
-    State(app): State<App>,
+    State(app): State<Library>,
     Viewer(person): Viewer,
     Path(id): Path<VideoId>,
 ) -> Result<impl IntoResponse, ApiError> {
@@ -76,7 +76,7 @@ pub(crate) async fn delete(
     )
 )]
 pub(crate) async fn unfinished(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     viewer: Viewer,
     Query(query): Query<HistoryQuery>,
@@ -93,7 +93,7 @@ pub(crate) async fn unfinished(
     )
 )]
 pub(crate) async fn history(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     viewer: Viewer,
     Query(query): Query<HistoryQuery>,
@@ -102,7 +102,7 @@ pub(crate) async fn history(
 }
 
 async fn page(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     Viewer(person): Viewer,
     query: &HistoryQuery,

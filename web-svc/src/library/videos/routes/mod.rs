@@ -13,9 +13,9 @@ mod video_routes;
 use triton_http::routes;
 use utoipa_axum::router::OpenApiRouter;
 
-use crate::app::App;
+use crate::library::Library;
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Library> {
     OpenApiRouter::new()
         .routes(routes!(video_list::list))
         .routes(routes!(video_list::filters))
@@ -41,6 +41,6 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
         .merge(edits::routes())
 }
 
-pub(crate) fn media_routes() -> OpenApiRouter<App> {
+pub(crate) fn media_routes() -> OpenApiRouter<Library> {
     OpenApiRouter::new().routes(routes!(captions::file)).routes(routes!(slide_routes::picture))
 }

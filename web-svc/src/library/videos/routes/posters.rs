@@ -24,9 +24,9 @@ use triton_http::{
 use triton_records::Event;
 
 use crate::{
-    app::App,
     base::http::{etag::Tagged, fair_permits::FairPermits, shared_body},
     library::{
+        Library,
         access::{Authorized, Manage, tagged},
         videos::{
             lifecycle,
@@ -60,7 +60,7 @@ static REQUESTS: FairPermits = FairPermits::new(16);
     )
 )]
 pub(super) async fn put(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, caller, video, .. }: Authorized<Manage>,
     Query(VersionQuery { generation }): Query<VersionQuery>,
     request: Request,
@@ -91,7 +91,7 @@ pub(super) async fn put(
     )
 )]
 pub(super) async fn delete(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
 ) -> Result<Tagged, ApiError> {
     let video = lifecycle::apply(&app, &permit, Event::PosterReset).await?;

@@ -19,14 +19,12 @@ use triton_http::{
 use triton_metadata::store::ListViewer;
 
 use super::video_list::owner_viewer;
-use crate::{
-    app::App,
-    library::{
-        access::{Authorized, Manage, Viewer, view},
-        videos::{
-            details::{Edit, checked_selection},
-            duplicates::{self, File},
-        },
+use crate::library::{
+    Library,
+    access::{Authorized, Manage, Viewer, view},
+    videos::{
+        details::{Edit, checked_selection},
+        duplicates::{self, File},
     },
 };
 
@@ -44,7 +42,7 @@ use crate::{
     )
 )]
 pub(super) async fn edit(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     patch: Result<Json<SelectionPatch>, ApiError>,
 ) -> Result<(Option<Extension<Unaudited>>, Json<ChangedVideos>), ApiError> {
@@ -73,7 +71,7 @@ pub(super) async fn edit(
     )
 )]
 pub(super) async fn own_videos(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     Viewer(person): Viewer,
     Query(OwnVideosQuery { inherited }): Query<OwnVideosQuery>,
@@ -95,7 +93,7 @@ pub(super) async fn own_videos(
     )
 )]
 pub(super) async fn find_file(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     query: Result<Query<FindFileQuery>, ApiError>,
     file: Result<Json<FileIdentity>, ApiError>,
@@ -130,7 +128,7 @@ pub(super) async fn find_file(
     )
 )]
 pub(super) async fn duplicates_of(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { video, caller, .. }: Authorized<Manage>,
 ) -> Result<Json<Page<Video>>, ApiError> {
     video.value.check_has_original()?;
@@ -138,7 +136,7 @@ pub(super) async fn duplicates_of(
     Ok(Json(Page { items: views(&app, &caller, ids).await?, next_cursor: None }))
 }
 
-async fn views(app: &App, caller: &Identity, ids: Vec<VideoId>) -> Result<Vec<Video>, ApiError> {
+async fn views(app: &Library, caller: &Identity, ids: Vec<VideoId>) -> Result<Vec<Video>, ApiError> {
     let mut videos = Vec::with_capacity(ids.len());
     for id in ids {
         if let Some(video) = app.store.video(id).await? {

@@ -16,9 +16,9 @@ use triton_http::{
 };
 
 use crate::{
-    app::App,
     base::http::immutable_content::{self, Content, ContentMeta},
     library::{
+        Library,
         access::{Authorized, Freshness, Manage, Playable, Watching},
         videos::slides,
     },
@@ -35,7 +35,7 @@ use crate::{
         (status = 404, description = "The video does not exist."),
     )
 )]
-pub(crate) async fn list(State(app): State<App>, watching: Watching) -> Result<Json<Slides>, ApiError> {
+pub(crate) async fn list(State(app): State<Library>, watching: Watching) -> Result<Json<Slides>, ApiError> {
     Ok(Json(slides::list(&app, &watching).await?))
 }
 
@@ -52,7 +52,7 @@ pub(crate) async fn list(State(app): State<App>, watching: Watching) -> Result<J
     )
 )]
 pub(crate) async fn read(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, .. }: Authorized<Manage>,
 ) -> Result<(StatusCode, Json<Slides>), ApiError> {
     slides::start(&app, &permit).await?;
@@ -77,7 +77,7 @@ pub(crate) struct PictureFile {
     )
 )]
 pub(crate) async fn picture(
-    State(app): State<App>,
+    State(app): State<Library>,
     playable: Playable,
     Path(PictureFile { file }): Path<PictureFile>,
     headers: HeaderMap,

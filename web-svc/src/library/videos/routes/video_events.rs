@@ -18,9 +18,9 @@ use triton_http::{ApiError, request::extract::Query};
 use triton_records::VideoRecord;
 
 use crate::{
-    app::App,
     base::http::admission::{self, Shortage},
     library::{
+        Library,
         access::{Authorized, Watch, view_through, visible_video},
         videos::followers::Interest,
     },
@@ -46,7 +46,7 @@ const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(60);
     )
 )]
 pub(super) async fn events(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, caller, video, .. }: Authorized<Watch>,
     query: Result<Query<ShowQuery>, ApiError>,
     shortage: Shortage,
@@ -73,7 +73,7 @@ fn collections_of(video: &VideoRecord) -> Vec<CollectionId> {
 }
 
 struct Follower {
-    app: App,
+    app: Library,
     id: VideoId,
     through: Option<CollectionId>,
     interest: Arc<Interest>,

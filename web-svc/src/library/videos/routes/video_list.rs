@@ -18,7 +18,10 @@ use triton_http::{
 };
 use triton_metadata::store::{ListViewer, VideoListing, VideoPosition};
 
-use crate::{app::App, base::http::list_items, library::access::view};
+use crate::{
+    base::http::list_items,
+    library::{Library, access::view},
+};
 
 /// Entries per page if the request sets no limit.
 const LIMIT_DEFAULT: u32 = 24;
@@ -43,7 +46,7 @@ const LIMIT_MAX: u32 = 100;
     )
 )]
 pub(super) async fn list(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     Query(query): Query<VideoQuery>,
     headers: HeaderMap,
@@ -97,7 +100,7 @@ pub(super) async fn list(
     )
 )]
 pub(super) async fn filters(
-    State(app): State<App>,
+    State(app): State<Library>,
     caller: Identity,
     Query(query): Query<FiltersQuery>,
 ) -> Result<Json<VideoFilters>, ApiError> {
@@ -126,14 +129,14 @@ fn viewer_of(caller: &Identity, query: &VideoQuery) -> Result<ListViewer, ApiErr
 }
 
 /// The place of a video in the order of a list. The video need not pass the list's filters, because it may have changed.
-async fn position_of(app: &App, list: &VideoListing, id: VideoId) -> Result<Option<VideoPosition>, ApiError> {
+async fn position_of(app: &Library, list: &VideoListing, id: VideoId) -> Result<Option<VideoPosition>, ApiError> {
     let VideoListing { sort, language, viewer, deleted, .. } = list.clone();
     let one =
         VideoListing { sort, language, viewer, deleted, among: Some(vec![id]), limit: 1, ..VideoListing::default() };
     Ok(app.store.videos(&one).await?.pop().map(|(_, position)| position))
 }
 
-async fn running_broadcasts(app: &App) -> Result<Vec<VideoId>, ApiError> {
+async fn running_broadcasts(app: &Library) -> Result<Vec<VideoId>, ApiError> {
     let mut videos = app.store.arriving_broadcasts().await?;
     videos.retain(|video| video.arriving().is_some_and(|broadcast| !broadcast.is_over()));
     Ok(videos.iter().map(|video| video.id).collect())

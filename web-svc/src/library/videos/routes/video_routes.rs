@@ -20,12 +20,12 @@ use triton_metadata::store::Stored;
 use triton_records::Event;
 
 use crate::{
-    app::App,
     base::http::{
         cross_origin,
         etag::{Precondition, Tagged},
     },
     library::{
+        Library,
         access::{Authorized, Manage, ManageDeleted, Watch, tagged, view_through},
         collections::entries,
         videos::{
@@ -47,7 +47,7 @@ use crate::{
     )
 )]
 pub(super) async fn show(
-    State(app): State<App>,
+    State(app): State<Library>,
     authorized: Result<Authorized<Watch>, ApiError>,
     caller: Identity,
     query: Result<Query<ShowQuery>, ApiError>,
@@ -63,7 +63,7 @@ pub(super) async fn show(
 
 /// The video, with the position at which the caller continues.
 async fn with_position(
-    app: &App,
+    app: &Library,
     authorized: Result<Authorized<Watch>, ApiError>,
     query: Result<Query<ShowQuery>, ApiError>,
 ) -> Result<Tagged, ApiError> {
@@ -98,7 +98,7 @@ async fn with_position(
     )
 )]
 pub(super) async fn edit(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
     precondition: Precondition,
     Query(VersionQuery { generation }): Query<VersionQuery>,
@@ -121,7 +121,7 @@ pub(super) async fn edit(
     )
 )]
 pub(super) async fn restore(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, caller, .. }: Authorized<ManageDeleted>,
 ) -> Result<Tagged, ApiError> {
     tagged(&app, &caller, &lifecycle::apply(&app, &permit.into_manage(), Event::Undeleted).await?).await

@@ -19,7 +19,7 @@ use triton_records::{HistoryRecord, PositionRecord, RecordKey, VideoRecord};
 
 use self::position_writer::NewPosition;
 pub(crate) use self::position_writer::PositionWriter;
-use crate::{app::App, library::access::visible_video};
+use crate::library::{Library, access::visible_video};
 
 /// The number of positions that a history keeps. As many again can wait to be packed.
 pub const POSITIONS_MAX: usize = 500;
@@ -59,7 +59,7 @@ fn place(position: &PositionRecord, id: VideoId) -> Place {
 
 /// Saves the position at which a person stopped, and forgets those above the limit.
 pub(crate) async fn save(
-    app: &App,
+    app: &Library,
     person: UserId,
     video: &VideoRecord,
     position_ms: u64,
@@ -119,7 +119,7 @@ pub(crate) async fn with_added(
 }
 
 /// Removes a video from a person's history.
-pub(crate) async fn forget(app: &App, person: UserId, video: VideoId) -> Result<(), ApiError> {
+pub(crate) async fn forget(app: &Library, person: UserId, video: VideoId) -> Result<(), ApiError> {
     // A waiting position would bring the video back.
     app.position_writer.flush().await;
     let (key, history_key) = (RecordKey::position(person, video), RecordKey::history(person));
@@ -140,7 +140,7 @@ pub(crate) async fn forget(app: &App, person: UserId, video: VideoId) -> Result<
 }
 
 /// The position at which a person stopped watching a video.
-pub(crate) async fn find(app: &App, person: UserId, video: &VideoRecord) -> Result<Option<u64>, StoreError> {
+pub(crate) async fn find(app: &Library, person: UserId, video: &VideoRecord) -> Result<Option<u64>, StoreError> {
     let unpacked = readable(app.store.get::<PositionRecord>(&RecordKey::position(person, video.id)).await)?;
     let packed = history(&app.store, person).await?.positions.into_iter().find(|(id, _)| *id == video.id);
     let both = packed.map(|(_, position)| position).into_iter().chain(unpacked.map(|position| position.value));
@@ -162,7 +162,7 @@ fn readable<T>(read: Result<Option<T>, StoreError>) -> Result<Option<T>, StoreEr
 /// The videos that a person has watched and may still watch, last watched first. The list begins after `after`, and
 /// contains at most `limit` videos for which `filter` returns true.
 pub(crate) async fn watched(
-    app: &App,
+    app: &Library,
     caller: &Identity,
     person: UserId,
     after: Option<Place>,

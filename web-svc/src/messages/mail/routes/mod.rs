@@ -16,9 +16,9 @@ use super::{
     letters,
     trouble::Trouble,
 };
-use crate::{app::App, library::site};
+use crate::{library::site, messages::Messages};
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Messages> {
     OpenApiRouter::new()
         .routes(routes!(test))
         .routes(routes!(reminder_routes::remind))
@@ -41,7 +41,7 @@ const TEST_TIMEOUT: Duration = Duration::from_secs(15);
     )
 )]
 async fn test(
-    State(app): State<App>,
+    State(app): State<Messages>,
     caller: Identity,
     request: Result<Json<MailTest>, ApiError>,
 ) -> Result<Json<MailTestResult>, ApiError> {

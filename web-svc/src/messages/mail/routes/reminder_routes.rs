@@ -14,12 +14,11 @@ use triton_http::{
 };
 
 use crate::{
-    app::App,
     library::{
         access::{AuthorizedCollection, Manage},
         links::routes::share_links::LinkPath,
     },
-    messages::mail::reminders,
+    messages::{Messages, mail::reminders},
     teaching::statistics::routes::attended_videos_of,
 };
 
@@ -37,7 +36,7 @@ use crate::{
     )
 )]
 pub(super) async fn remind(
-    State(app): State<App>,
+    State(app): State<Messages>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
 ) -> Result<Json<Reminded>, ApiError> {
     let videos = attended_videos_of(&app, &caller, &collection).await?;
@@ -57,7 +56,7 @@ pub(super) async fn remind(
     )
 )]
 pub(super) async fn remind_to_hand_in(
-    State(app): State<App>,
+    State(app): State<Messages>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Path(LinkPath { link_id }): Path<LinkPath>,
 ) -> Result<Json<Reminded>, ApiError> {

@@ -29,12 +29,10 @@ use triton_metadata::journal::{Change, Expect};
 use triton_records::{RecordKey, RestoreRecord};
 use triton_ring::RingError;
 
-use crate::{
-    app::App,
-    operation::{
-        backup::restore_records,
-        transfer::{routes::TransferState, spool},
-    },
+use crate::operation::{
+    Operations,
+    backup::restore_records,
+    transfer::{routes::TransferState, spool},
 };
 
 /// The longest body with blobs: the largest blob, and the list before it.
@@ -132,7 +130,7 @@ pub(super) async fn records(
 
 /// The restore of this backup, if it has begun. Refuses people with an account, because a restore can add
 /// administrators with any password.
-async fn find(app: &App, caller: &Identity, backup: BlobHash) -> Result<Option<RestoreRecord>, ApiError> {
+async fn find(app: &Operations, caller: &Identity, backup: BlobHash) -> Result<Option<RestoreRecord>, ApiError> {
     if !matches!(caller, Identity::Operator { .. }) {
         return Err(
             caller.refusal("A restore needs a new, empty installation. On a server, it also needs the cluster secret.")
@@ -144,7 +142,7 @@ async fn find(app: &App, caller: &Identity, backup: BlobHash) -> Result<Option<R
 
 /// Lets a request pass if its restore is running.
 async fn running(
-    app: &App,
+    app: &Operations,
     caller: &Identity,
     backup: BlobHash,
     request: Request,
@@ -158,7 +156,7 @@ async fn running(
     Err(refusal)
 }
 
-async fn check_empty(app: &App) -> Result<(), ApiError> {
+async fn check_empty(app: &Operations) -> Result<(), ApiError> {
     for (prefix, things) in [("video/", "videos, maybe in the trash"), ("user/", "accounts")] {
         if !app.store.list::<IgnoredAny>(prefix, 1).await?.is_empty() {
             let detail = format!(
@@ -182,7 +180,7 @@ pub fn split_batch(mut body: Bytes) -> Option<Vec<(BlobKey, Bytes)>> {
     blobs.collect::<Option<_>>().filter(|_| body.is_empty())
 }
 
-async fn write(app: &App, (key, content): (BlobKey, Bytes)) -> Result<(), ApiError> {
+async fn write(app: &Operations, (key, content): (BlobKey, Bytes)) -> Result<(), ApiError> {
     match app.ring.put(&key, content).await {
         Err(RingError::Deleted { .. } | RingError::Exists { .. }) => {
             let detail = format!(

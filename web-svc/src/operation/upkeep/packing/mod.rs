@@ -19,7 +19,10 @@ use triton_metadata::{
 };
 use triton_records::RecordKey;
 
-use crate::{app::App, library::videos::watch_positions, operation::transfer};
+use crate::{
+    library::videos::watch_positions,
+    operation::{Operations, transfer},
+};
 
 /// The longest pause between two rounds.
 const INTERVAL_MAX: Duration = Duration::from_secs(60);
@@ -32,7 +35,7 @@ const CHANGES_PER_LOG: u64 = 1_000;
 
 /// Packs records. Only the leader runs this.
 pub(crate) struct Packer {
-    app: App,
+    app: Operations,
     pause: Duration,
     /// The time since which no older process has been seen.
     upgraded_since: Option<Instant>,
@@ -41,7 +44,7 @@ pub(crate) struct Packer {
 }
 
 impl Packer {
-    pub(crate) fn new(app: App) -> Self {
+    pub(crate) fn new(app: Operations) -> Self {
         Self { app, pause: Duration::ZERO, upgraded_since: None, changes: 0 }
     }
 

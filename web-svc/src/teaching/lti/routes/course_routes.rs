@@ -16,9 +16,11 @@ use triton_http::{
 
 use super::origin;
 use crate::{
-    app::App,
     library::access::{AuthorizedCollection, Manage},
-    teaching::lti::{joining, members, picks, platforms},
+    teaching::{
+        Teaching,
+        lti::{joining, members, picks, platforms},
+    },
 };
 
 /// Get the launch that began your session.
@@ -29,7 +31,7 @@ use crate::{
         (status = 403, description = "The request has no token of a launch."),
     )
 )]
-pub(super) async fn show_launch(State(app): State<App>, caller: Identity) -> Result<Json<LaunchInfo>, ApiError> {
+pub(super) async fn show_launch(State(app): State<Teaching>, caller: Identity) -> Result<Json<LaunchInfo>, ApiError> {
     let launch = app.accounts.launch_of(&caller).await?;
     let course = app.store.collection(launch.collection).await?.map(|course| course.value);
     let taught = course.filter(|course| may_collection(&caller, Action::Manage, course, app.now()));
@@ -65,7 +67,7 @@ pub(super) async fn show_launch(State(app): State<App>, caller: Identity) -> Res
     )
 )]
 pub(super) async fn pick(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     caller: Identity,
     headers: HeaderMap,
     picks: Result<Json<Picks>, ApiError>,
@@ -87,7 +89,7 @@ pub(super) async fn pick(
     )
 )]
 pub(super) async fn check_members(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
 ) -> Result<Json<MemberCheck>, ApiError> {
     Box::pin(members::check(&app, &caller, &collection)).await.map(Json)
@@ -104,7 +106,7 @@ pub(super) async fn check_members(
     )
 )]
 pub(super) async fn list_knowing(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     caller: Identity,
     Path(id): Path<UserId>,
 ) -> Result<Json<Page<KnowingPlatform>>, ApiError> {
@@ -133,7 +135,7 @@ pub(super) async fn list_knowing(
     )
 )]
 pub(super) async fn join(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     caller: Identity,
     Path(id): Path<UserId>,
     request: Result<Json<JoinRequest>, ApiError>,
@@ -159,7 +161,7 @@ pub(super) async fn join(
     )
 )]
 pub(super) async fn separate(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     caller: Identity,
     Path((id, platform)): Path<(UserId, PlatformId)>,
 ) -> Result<impl IntoResponse, ApiError> {
@@ -169,11 +171,11 @@ pub(super) async fn separate(
     Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
 }
 
-async fn own_or_managed(app: &App, caller: &Identity, id: UserId) -> Result<UserRecord, ApiError> {
+async fn own_or_managed(app: &Teaching, caller: &Identity, id: UserId) -> Result<UserRecord, ApiError> {
     if caller.user_id() == Some(id) { caller.require_full_access() } else { caller.require_admin() }?;
     find_user(app, id).await
 }
 
-async fn find_user(app: &App, id: UserId) -> Result<UserRecord, ApiError> {
+async fn find_user(app: &Teaching, id: UserId) -> Result<UserRecord, ApiError> {
     app.accounts.user(id).await?.ok_or_else(|| ApiError::not_found(format!("There is no person {id}.")))
 }

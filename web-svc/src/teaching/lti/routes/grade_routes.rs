@@ -17,9 +17,8 @@ use triton_http::{
 };
 
 use crate::{
-    app::App,
     library::access::{Authorized, Watch},
-    teaching::lti::graded_links::Watching,
+    teaching::{Teaching, lti::graded_links::Watching},
 };
 
 /// Get the share of a video that has counted for your grade.
@@ -35,7 +34,7 @@ use crate::{
     )
 )]
 pub(super) async fn show_grade(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Authorized { video, caller, .. }: Authorized<Watch>,
 ) -> Result<Json<GradeProgress>, ApiError> {
     Watching::of(&app, &caller, &video.value).await?.progress().await.map(Json)
@@ -56,7 +55,7 @@ pub(super) async fn show_grade(
     )
 )]
 pub(super) async fn report_grade(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Authorized { video, caller, .. }: Authorized<Watch>,
     version: Result<Query<VersionQuery>, ApiError>,
     report: Result<Json<PlayReport>, ApiError>,
@@ -78,7 +77,7 @@ pub(super) async fn report_grade(
     )
 )]
 pub(super) async fn report_progress(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     caller: Identity,
     version: Result<Query<VersionQuery>, ApiError>,
     report: Result<Json<PlayReport>, ApiError>,

@@ -21,9 +21,9 @@ use url::{Url, form_urlencoded};
 use utoipa::{IntoParams, ToSchema};
 
 use super::{origin, steps::Exchange};
-use crate::{
-    app::App,
-    teaching::lti::{
+use crate::teaching::{
+    Teaching,
+    lti::{
         graded_links, owed_grades, platform_keys,
         registration::{self, RegistrationQuery},
         tool_key::ToolKey,
@@ -72,7 +72,7 @@ pub(super) struct LaunchForm {
         (status = 200, description = "A browser gets a page, which continues there.", content_type = "text/html", body = String),
     )
 )]
-pub(super) async fn login(State(app): State<App>, headers: HeaderMap, request: Request) -> Response {
+pub(super) async fn login(State(app): State<Teaching>, headers: HeaderMap, request: Request) -> Response {
     let mut exchange = Exchange::new(&app, &headers);
     // A page can keep the secret in the browser, too. Some browsers drop every cookie in a frame.
     let is_browser = matches!(exchange.header("sec-fetch-dest"), Some("document" | "iframe" | "frame"));
@@ -94,7 +94,7 @@ pub(super) async fn login(State(app): State<App>, headers: HeaderMap, request: R
         (status = 200, description = "A browser gets a page, which continues there.", content_type = "text/html", body = String),
     )
 )]
-pub(super) async fn post_login(app: State<App>, headers: HeaderMap, request: Request) -> Response {
+pub(super) async fn post_login(app: State<Teaching>, headers: HeaderMap, request: Request) -> Response {
     login(app, headers, request).await
 }
 
@@ -107,7 +107,7 @@ pub(super) async fn post_login(app: State<App>, headers: HeaderMap, request: Req
     request_body(content = LaunchForm, content_type = "application/x-www-form-urlencoded"),
     responses((status = 200, description = "The person is signed in for this course.", body = LtiStep))
 )]
-pub(super) async fn launch(State(app): State<App>, headers: HeaderMap, request: Request) -> Response {
+pub(super) async fn launch(State(app): State<Teaching>, headers: HeaderMap, request: Request) -> Response {
     let mut exchange = Exchange::new(&app, &headers);
     let step = Box::pin(finish(&mut exchange, request)).await;
     exchange.answer(step).await
@@ -118,7 +118,7 @@ pub(super) async fn launch(State(app): State<App>, headers: HeaderMap, request: 
     get, path = route::JWKS, tag = "lti", operation_id = "showToolKeys",
     responses((status = 200, description = "A JSON Web Key Set. It is empty until there is an administrator.", body = Object))
 )]
-pub(super) async fn keys(State(app): State<App>) -> Result<Json<Value>, ApiError> {
+pub(super) async fn keys(State(app): State<Teaching>) -> Result<Json<Value>, ApiError> {
     // A new installation must stay empty for a restore, which brings the key that the platforms know.
     let is_in_use = app.accounts.is_protected().await?;
     let key = if is_in_use { Some(ToolKey::of(&app).await?) } else { ToolKey::existing(&app).await? };
@@ -134,7 +134,7 @@ pub(super) async fn keys(State(app): State<App>) -> Result<Json<Value>, ApiError
     responses((status = 200, description = "The platform is connected.", body = LtiStep))
 )]
 pub(super) async fn register(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Path(token): Path<String>,
     Query(query): Query<RegistrationQuery>,
     headers: HeaderMap,
@@ -178,7 +178,7 @@ async fn begin(exchange: &mut Exchange<'_>, request: Request) -> Result<LtiStep,
     Ok(LtiStep::Login { state, secret, url: url.into(), window_url: format!("{}?{again}", route::LOGIN) })
 }
 
-async fn platform_of(app: &App, LoginForm { iss, client_id, .. }: &LoginForm) -> Result<PlatformRecord, Refusal> {
+async fn platform_of(app: &Teaching, LoginForm { iss, client_id, .. }: &LoginForm) -> Result<PlatformRecord, Refusal> {
     let client_id = client_id.as_deref().filter(|id| !id.is_empty());
     let found = if let Some(client_id) = client_id {
         app.accounts.platform(PlatformRecord::id_of(iss, client_id)).await?.map(|platform| platform.value)

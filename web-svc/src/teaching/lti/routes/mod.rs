@@ -11,13 +11,13 @@ use http::HeaderMap;
 use triton_http::{public_url::page_address, routes};
 use utoipa_axum::router::OpenApiRouter;
 
-use crate::app::App;
+use crate::teaching::Teaching;
 
 /// The maximum length of a platform's form. Canvas puts long hints into its tokens.
 const FORM_BYTES_MAX: usize = 128 * 1024;
 
 /// The routes that platforms call. They ignore sessions.
-pub(crate) fn public_routes() -> OpenApiRouter<App> {
+pub(crate) fn public_routes() -> OpenApiRouter<Teaching> {
     OpenApiRouter::new()
         .routes(routes!(launch_routes::login, launch_routes::post_login))
         .routes(routes!(launch_routes::launch))
@@ -26,7 +26,7 @@ pub(crate) fn public_routes() -> OpenApiRouter<App> {
         .layer(DefaultBodyLimit::max(FORM_BYTES_MAX))
 }
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Teaching> {
     OpenApiRouter::new()
         .routes(routes!(platform_routes::tool))
         .routes(routes!(platform_routes::list, platform_routes::connect))
@@ -43,6 +43,6 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
 }
 
 /// The address of this installation.
-fn origin(app: &App, request: &HeaderMap) -> String {
+fn origin(app: &Teaching, request: &HeaderMap) -> String {
     page_address(app.public_url.as_deref(), request, "")
 }

@@ -15,9 +15,11 @@ use triton_metadata::journal::Change;
 
 use super::origin;
 use crate::{
-    app::App,
     library::access::Administrator,
-    teaching::lti::{platforms, refusals, registration, tool_key::ToolKey},
+    teaching::{
+        Teaching,
+        lti::{platforms, refusals, registration, tool_key::ToolKey},
+    },
 };
 
 /// Get the values that a platform needs.
@@ -29,7 +31,7 @@ use crate::{
     )
 )]
 pub(super) async fn tool(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     _: Administrator,
     headers: HeaderMap,
 ) -> Result<Json<LtiTool>, ApiError> {
@@ -47,7 +49,7 @@ pub(super) async fn tool(
         (status = 403, description = "Only administrators can do this."),
     )
 )]
-pub(super) async fn list(State(app): State<App>, _: Administrator) -> Result<Json<Page<Platform>>, ApiError> {
+pub(super) async fn list(State(app): State<Teaching>, _: Administrator) -> Result<Json<Page<Platform>>, ApiError> {
     let items = app.accounts.platforms().await?.into_iter().map(PlatformRecord::view).collect();
     Ok(Json(Page { items, next_cursor: None }))
 }
@@ -66,7 +68,7 @@ pub(super) async fn list(State(app): State<App>, _: Administrator) -> Result<Jso
     )
 )]
 pub(super) async fn connect(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Administrator(caller): Administrator,
     Json(new): Json<NewPlatform>,
 ) -> Result<impl IntoResponse, ApiError> {
@@ -85,7 +87,7 @@ pub(super) async fn connect(
     )
 )]
 pub(super) async fn show(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     _: Administrator,
     Path(id): Path<PlatformId>,
 ) -> Result<Json<Platform>, ApiError> {
@@ -103,7 +105,7 @@ pub(super) async fn show(
     )
 )]
 pub(super) async fn edit(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Administrator(caller): Administrator,
     Path(id): Path<PlatformId>,
     Json(patch): Json<PlatformPatch>,
@@ -124,7 +126,7 @@ pub(super) async fn edit(
     )
 )]
 pub(super) async fn remove(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Administrator(caller): Administrator,
     Path(id): Path<PlatformId>,
 ) -> Result<impl IntoResponse, ApiError> {
@@ -144,7 +146,7 @@ pub(super) async fn remove(
     )
 )]
 pub(super) async fn create_link(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Administrator(caller): Administrator,
     headers: HeaderMap,
 ) -> Result<impl IntoResponse, ApiError> {
@@ -163,7 +165,7 @@ pub(super) async fn create_link(
     )
 )]
 pub(super) async fn list_refusals(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     _: Administrator,
 ) -> Result<Json<Page<LtiRefusal>>, ApiError> {
     Ok(Json(Page { items: refusals::all(&app).await?, next_cursor: None }))

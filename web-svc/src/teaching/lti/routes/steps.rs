@@ -6,11 +6,14 @@ use triton_accounts::launches::{PlatformRecord, Refusal};
 use triton_api::rest::lti::LtiStep;
 use triton_http::request::extract::Json;
 
-use crate::{app::App, library::site::routes::page, teaching::lti::refusals};
+use crate::{
+    library::site::routes::page,
+    teaching::{Teaching, lti::refusals},
+};
 
 /// One request, with what is known about its sender so far.
 pub(super) struct Exchange<'a> {
-    pub(super) app: &'a App,
+    pub(super) app: &'a Teaching,
     pub(super) request: &'a HeaderMap,
     pub(super) platform: Option<PlatformRecord>,
     /// The sites that may frame the result of a registration, which offers nothing to click.
@@ -20,7 +23,7 @@ pub(super) struct Exchange<'a> {
 }
 
 impl<'a> Exchange<'a> {
-    pub(super) fn new(app: &'a App, request: &'a HeaderMap) -> Self {
+    pub(super) fn new(app: &'a Teaching, request: &'a HeaderMap) -> Self {
         Self { app, request, platform: None, newcomers: Vec::new(), cookies: Vec::new() }
     }
 

@@ -8,18 +8,16 @@ use triton_api::rest::statistics::FINISHED_PERCENT;
 use url::Url;
 
 use super::{RESULTS_SCOPE, SCOPE};
-use crate::{
-    app::App,
-    teaching::{
-        lti::requests::{RequestError, SHORT_ANSWER_BYTES_MAX, request, send_with_token},
-        statistics::grades::{ColumnGrade, GradeRecord},
-    },
+use crate::teaching::{
+    Teaching,
+    lti::requests::{RequestError, SHORT_ANSWER_BYTES_MAX, request, send_with_token},
+    statistics::grades::{ColumnGrade, GradeRecord},
 };
 
 const CANVAS_SUBMISSION: &str = "https://canvas.instructure.com/lti/submission";
 
 pub(super) struct Column<'a> {
-    pub(super) app: &'a App,
+    pub(super) app: &'a Teaching,
     pub(super) platform: &'a PlatformRecord,
     /// The platform's id for the person.
     pub(super) subject: &'a str,

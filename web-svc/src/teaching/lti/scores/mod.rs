@@ -18,9 +18,11 @@ use triton_records::{OutboxRecord, RecordKey};
 use self::column::Column;
 use super::{refusals, requests::RequestError};
 use crate::{
-    app::App,
     base::events::attempt::{Attempt, Outcome},
-    teaching::statistics::grades::{ColumnGrade, GradeRecord},
+    teaching::{
+        Teaching,
+        statistics::grades::{ColumnGrade, GradeRecord},
+    },
 };
 
 pub(super) const RESULTS_SCOPE: &str = "https://purl.imsglobal.org/spec/lti-ags/scope/result.readonly";
@@ -63,7 +65,7 @@ pub(super) fn late_message(person: UserId, grade: &GradeRecord, now: Timestamp) 
     OutboxRecord { payload, not_before: now, ..message(person, grade, now) }
 }
 
-pub(crate) async fn deliver(app: &App, message: &OutboxRecord) -> Result<Attempt, ApiError> {
+pub(crate) async fn deliver(app: &Teaching, message: &OutboxRecord) -> Result<Attempt, ApiError> {
     let Payload { person, grade, is_late } = Payload::deserialize(&message.payload).map_err(ApiError::internal)?;
     let key = RecordKey::from_stored(grade);
     let grade = app.store.get::<GradeRecord>(&key).await?.filter(|grade| grade.value.is_owed());
@@ -112,7 +114,7 @@ pub(crate) async fn deliver(app: &App, message: &OutboxRecord) -> Result<Attempt
 }
 
 /// Changes the latest version of a grade, because reports go on during a delivery.
-async fn edit(app: &App, key: &RecordKey, change: &(dyn Fn(&mut GradeRecord) + Sync)) -> Result<(), ApiError> {
+async fn edit(app: &Teaching, key: &RecordKey, change: &(dyn Fn(&mut GradeRecord) + Sync)) -> Result<(), ApiError> {
     decide(&*app.journal, || async {
         let Some(Stored { mut value, revision }) = app.store.get::<GradeRecord>(key).await? else {
             return Ok(((), None));
@@ -124,7 +126,7 @@ async fn edit(app: &App, key: &RecordKey, change: &(dyn Fn(&mut GradeRecord) + S
 }
 
 async fn note_failure(
-    app: &App,
+    app: &Teaching,
     user: &UserRecord,
     grade: &GradeRecord,
     error: &RequestError,

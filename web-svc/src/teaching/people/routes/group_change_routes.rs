@@ -13,7 +13,10 @@ use triton_http::{
 };
 use triton_records::{GroupChange, Task};
 
-use crate::{app::App, library::access::Administrator, teaching::people::tasks};
+use crate::{
+    library::access::Administrator,
+    teaching::{Teaching, people::tasks},
+};
 
 /// Rename a group.
 ///
@@ -30,7 +33,7 @@ use crate::{app::App, library::access::Administrator, teaching::people::tasks};
     )
 )]
 pub(super) async fn rename(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Administrator(caller): Administrator,
     Query(GroupQuery { name }): Query<GroupQuery>,
     Json(new): Json<NewGroup>,
@@ -56,7 +59,7 @@ pub(super) async fn rename(
     )
 )]
 pub(super) async fn delete(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Administrator(caller): Administrator,
     Query(GroupQuery { name }): Query<GroupQuery>,
 ) -> Result<impl IntoResponse, ApiError> {
@@ -77,7 +80,7 @@ pub(super) async fn delete(
     )
 )]
 pub(super) async fn end_shares(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Administrator(caller): Administrator,
     Query(GroupQuery { name }): Query<GroupQuery>,
 ) -> Result<impl IntoResponse, ApiError> {

@@ -11,7 +11,7 @@ use triton_http::{
     request::extract::{Json, Path},
 };
 
-use crate::{app::App, teaching::people::handover::Leaver};
+use crate::teaching::{Teaching, people::handover::Leaver};
 
 /// List the things that depend on a person's account.
 ///
@@ -26,7 +26,7 @@ use crate::{app::App, teaching::people::handover::Leaver};
     )
 )]
 pub(super) async fn show(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     caller: Identity,
     Path(id): Path<UserId>,
 ) -> Result<Json<Belongings>, ApiError> {
@@ -49,7 +49,7 @@ pub(super) async fn show(
     )
 )]
 pub(super) async fn hand_over(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     caller: Identity,
     Path(id): Path<UserId>,
     handover: Result<Json<Handover>, ApiError>,

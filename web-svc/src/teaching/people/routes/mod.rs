@@ -8,9 +8,9 @@ mod year_routes;
 use triton_http::routes;
 use utoipa_axum::router::OpenApiRouter;
 
-use crate::app::App;
+use crate::teaching::Teaching;
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Teaching> {
     OpenApiRouter::new()
         .routes(routes!(handover_routes::show, handover_routes::hand_over))
         .routes(routes!(personal_data_routes::export))

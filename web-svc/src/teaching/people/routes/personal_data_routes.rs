@@ -23,18 +23,21 @@ use triton_http::{
 };
 
 use crate::{
-    app::App,
     base::http::fair_permits::FairPermits,
     library::{
+        Library,
         access::{Administrator, Downloader},
         playback::routes::{
             zip_routes::answer,
             zip_stream::{plain_name, zip_with_documents},
         },
     },
-    teaching::people::{
-        export::{documents, identity_of},
-        removal,
+    teaching::{
+        Teaching,
+        people::{
+            export::{documents, identity_of},
+            removal,
+        },
     },
 };
 
@@ -57,7 +60,7 @@ static EXPORTS: FairPermits = FairPermits::new(4);
     )
 )]
 pub(super) async fn export(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     caller: Identity,
     Path(id): Path<UserId>,
 ) -> Result<Response, ApiError> {
@@ -86,7 +89,7 @@ pub(super) async fn export(
         let noted = NotedChange { kind: ActivityKind::PersonChanged, person: Some(id), ..noted };
         app.accounts.note(&caller, vec![noted]).await;
     }
-    answer(Body::from_stream(zip_with_documents(app, downloader, documents, videos)), &name, id)
+    answer(Body::from_stream(zip_with_documents(Library::clone(&app), downloader, documents, videos)), &name, id)
 }
 
 /// Remove a person, with more of their data.
@@ -104,7 +107,7 @@ pub(super) async fn export(
     )
 )]
 pub(super) async fn remove(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     caller: Identity,
     Path(id): Path<UserId>,
     steps: Result<Json<Removal>, ApiError>,
@@ -128,7 +131,7 @@ pub(super) async fn remove(
     )
 )]
 pub(super) async fn delete(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Administrator(caller): Administrator,
     Path(id): Path<UserId>,
 ) -> Result<impl IntoResponse, ApiError> {

@@ -5,7 +5,7 @@ use triton_accounts::{Identity, Unaudited};
 use triton_api::rest::year_end::{YearEnd, YearPlan, YearPreview, YearRun, route};
 use triton_http::{ApiError, request::extract::Json};
 
-use crate::{app::App, teaching::people::year_end};
+use crate::teaching::{Teaching, people::year_end};
 
 /// Show the last end of a year, and a proposal for the next one.
 #[utoipa::path(
@@ -15,7 +15,7 @@ use crate::{app::App, teaching::people::year_end};
         (status = 403, description = "Only administrators can do this."),
     )
 )]
-pub(super) async fn show(State(app): State<App>, caller: Identity) -> Result<Json<YearEnd>, ApiError> {
+pub(super) async fn show(State(app): State<Teaching>, caller: Identity) -> Result<Json<YearEnd>, ApiError> {
     Ok(Json(app.accounts.year_end(&caller).await?))
 }
 
@@ -32,7 +32,7 @@ pub(super) async fn show(State(app): State<App>, caller: Identity) -> Result<Jso
     )
 )]
 pub(super) async fn preview(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     caller: Identity,
     plan: Result<Json<YearPlan>, ApiError>,
 ) -> Result<(Extension<Unaudited>, Json<YearPreview>), ApiError> {
@@ -56,7 +56,7 @@ pub(super) async fn preview(
     )
 )]
 pub(super) async fn run(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     caller: Identity,
     plan: Result<Json<YearPlan>, ApiError>,
 ) -> Result<Json<YearRun>, ApiError> {
@@ -78,7 +78,7 @@ pub(super) async fn run(
         (status = 507, description = "The quota of the heir has become too small. Raise it, and continue."),
     )
 )]
-pub(super) async fn resume(State(app): State<App>, caller: Identity) -> Result<Json<YearRun>, ApiError> {
+pub(super) async fn resume(State(app): State<Teaching>, caller: Identity) -> Result<Json<YearRun>, ApiError> {
     caller.require_admin()?;
     Ok(Json(year_end::finish(&app, caller).await?))
 }
@@ -94,6 +94,6 @@ pub(super) async fn resume(State(app): State<App>, caller: Identity) -> Result<J
         (status = 409, description = "No run is unfinished."),
     )
 )]
-pub(super) async fn cancel(State(app): State<App>, caller: Identity) -> Result<Json<YearRun>, ApiError> {
+pub(super) async fn cancel(State(app): State<Teaching>, caller: Identity) -> Result<Json<YearRun>, ApiError> {
     Ok(Json(app.accounts.cancel_year_end(&caller).await?))
 }

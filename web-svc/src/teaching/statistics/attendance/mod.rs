@@ -27,7 +27,7 @@ use triton_records::{CollectionRecord, RecordKey, VideoRecord, audience};
 pub(crate) use self::attendance_record::AttendanceRecord;
 use self::attendance_record::Edition;
 use super::{Played, middle_ms};
-use crate::{app::App, library::collections::expected};
+use crate::{library::collections::expected, teaching::Teaching};
 
 /// The number of videos in one record.
 pub const VIDEOS_MAX: usize = 500;
@@ -81,7 +81,7 @@ pub(super) fn first_gap_ms(parts: u64, duration_ms: u64) -> Option<u64> {
 
 /// Records a report of a person who may watch the video.
 pub(crate) fn record(
-    app: &App,
+    app: &Teaching,
     person: UserId,
     video: &VideoRecord,
     collection: Option<&CollectionRecord>,
@@ -110,7 +110,7 @@ pub(super) struct OpenList {
 
 /// One page of [`attendees`]. The cursor is the id of the last person on the previous page.
 pub(crate) async fn page(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     collection: &CollectionRecord,
     videos: Vec<VideoId>,
@@ -154,7 +154,7 @@ pub(crate) async fn page(
 
 /// The people of the audience who are not among the attendees. Without a recording, nobody can be called missing.
 pub(crate) async fn not_begun(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     collection: &CollectionRecord,
     attendees: &[(UserId, Attendee)],
@@ -168,7 +168,7 @@ pub(crate) async fn not_begun(
 
 /// The people who have begun any of these videos of a collection, sorted by name.
 pub(crate) async fn attendees(
-    app: &App,
+    app: &Teaching,
     collection: &CollectionRecord,
     videos: &[VideoId],
 ) -> Result<Vec<(UserId, Attendee)>, StoreError> {
@@ -201,7 +201,7 @@ pub(crate) async fn attendees(
 }
 
 /// The videos that people have to finish. They are the same for every caller, so learners and managers get the same figures.
-async fn assigned(app: &App, collection: CollectionId) -> Result<Vec<Lesson>, StoreError> {
+async fn assigned(app: &Teaching, collection: CollectionId) -> Result<Vec<Lesson>, StoreError> {
     let mut lessons = Vec::new();
     for id in candidates(app, collection).await? {
         let video = app.store.video(id).await?.filter(|video| is_assigned(&video.value, collection, app.now()));
@@ -211,7 +211,7 @@ async fn assigned(app: &App, collection: CollectionId) -> Result<Vec<Lesson>, St
 }
 
 /// Returns true if the audience gets a further video at a later start time.
-async fn has_scheduled_videos(app: &App, collection: CollectionId) -> Result<bool, StoreError> {
+async fn has_scheduled_videos(app: &Teaching, collection: CollectionId) -> Result<bool, StoreError> {
     for id in candidates(app, collection).await? {
         let Some(video) = app.store.video(id).await?.filter(|video| video.value.deleted_at.is_none()) else { continue };
         if audience::of_viewers(&video.value, collection).is_some_and(|one| !one.times().has_begun(app.now())) {
@@ -221,7 +221,7 @@ async fn has_scheduled_videos(app: &App, collection: CollectionId) -> Result<boo
     Ok(false)
 }
 
-async fn candidates(app: &App, collection: CollectionId) -> Result<Vec<VideoId>, StoreError> {
+async fn candidates(app: &Teaching, collection: CollectionId) -> Result<Vec<VideoId>, StoreError> {
     let mut ids = app.store.videos_at_home_in(collection).await?;
     ids.extend(app.store.videos_lent_to(collection).await?);
     ids.sort_unstable();
@@ -230,7 +230,11 @@ async fn candidates(app: &App, collection: CollectionId) -> Result<Vec<VideoId>,
 }
 
 /// The assigned ones of these videos, in their order.
-async fn assigned_among(app: &App, id: CollectionId, videos: &[VideoId]) -> Result<Vec<AssignedVideo>, StoreError> {
+async fn assigned_among(
+    app: &Teaching,
+    id: CollectionId,
+    videos: &[VideoId],
+) -> Result<Vec<AssignedVideo>, StoreError> {
     let mut all: HashMap<_, _> = assigned(app, id).await?.into_iter().map(|one| (one.video.id, one.video)).collect();
     Ok(videos.iter().filter_map(|video| all.remove(video)).collect())
 }
@@ -242,7 +246,7 @@ fn is_assigned(video: &VideoRecord, collection: CollectionId, now: Timestamp) ->
 }
 
 /// Deletes the records of a collection that has stopped recording, or was deleted. The sweeper finishes this after a failure.
-pub(crate) async fn forget(app: &App, id: CollectionId) -> Result<(), ApiError> {
+pub(crate) async fn forget(app: &Teaching, id: CollectionId) -> Result<(), ApiError> {
     let mut records = records_of(app, id).await?;
     // Somebody may have turned the recording on again.
     if let Some(collection) = app.store.collection(id).await? {
@@ -255,7 +259,10 @@ pub(crate) async fn forget(app: &App, id: CollectionId) -> Result<(), ApiError> 
     Ok(())
 }
 
-async fn records_of(app: &App, id: CollectionId) -> Result<Vec<(RecordKey, Stored<AttendanceRecord>)>, StoreError> {
+async fn records_of(
+    app: &Teaching,
+    id: CollectionId,
+) -> Result<Vec<(RecordKey, Stored<AttendanceRecord>)>, StoreError> {
     // The limit on the number of people bounds this list.
     app.store.list(&RecordKey::attendance_prefix(id), u32::MAX).await
 }

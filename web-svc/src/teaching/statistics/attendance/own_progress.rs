@@ -11,11 +11,11 @@ use triton_metadata::store::{EntryListing, StoreError};
 use triton_records::{CollectionRecord, RecordKey, VideoRecord};
 
 use super::{AttendanceRecord, Lesson, assigned, first_gap_ms, has_scheduled_videos};
-use crate::{app::App, library::collections::entries};
+use crate::{library::collections::entries, teaching::Teaching};
 
 /// The attendance of the caller in a collection that they may watch.
 pub(crate) struct OwnAttendance<'a> {
-    app: &'a App,
+    app: &'a Teaching,
     caller: &'a Identity,
     collection: &'a CollectionRecord,
     record: AttendanceRecord,
@@ -24,7 +24,7 @@ pub(crate) struct OwnAttendance<'a> {
 impl<'a> OwnAttendance<'a> {
     /// Returns `None` if the collection does not record what the caller watches.
     pub(crate) async fn of(
-        app: &'a App,
+        app: &'a Teaching,
         caller: &'a Identity,
         collection: &'a CollectionRecord,
     ) -> Result<Option<Self>, StoreError> {
@@ -69,7 +69,7 @@ impl<'a> OwnAttendance<'a> {
 
 /// The caller's figures in a collection, if it records what they watch.
 pub(crate) async fn completion(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     collection: &CollectionRecord,
 ) -> Result<Option<Completion>, StoreError> {

@@ -22,12 +22,14 @@ use triton_http::{
 
 use super::{attended_videos_of, csv_tables::Table};
 use crate::{
-    app::App,
     library::{
         access::{Authorized, AuthorizedCollection, Manage, Watch, loan_view::recording_collection},
         videos::routes::video_list::page_limit,
     },
-    teaching::statistics::attendance::{self, Lesson, own_progress},
+    teaching::{
+        Teaching,
+        statistics::attendance::{self, Lesson, own_progress},
+    },
 };
 
 /// Report what you have played, for the attendance of a collection.
@@ -48,7 +50,7 @@ use crate::{
     )
 )]
 pub(super) async fn attend(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Authorized { video, collections, caller, .. }: Authorized<Watch>,
     query: Result<Query<ShowQuery>, ApiError>,
     version: Result<Query<VersionQuery>, ApiError>,
@@ -74,7 +76,7 @@ pub(super) async fn attend(
     )
 )]
 pub(super) async fn list(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Query(query): Query<AttendanceQuery>,
 ) -> Result<Json<AttendancePage>, ApiError> {
@@ -95,7 +97,7 @@ pub(super) async fn list(
     )
 )]
 pub(super) async fn list_as_csv(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Query(CsvQuery { separator }): Query<CsvQuery>,
     Query(EverybodyQuery { everybody }): Query<EverybodyQuery>,

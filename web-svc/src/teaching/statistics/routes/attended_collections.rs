@@ -19,7 +19,6 @@ use triton_metadata::store::{CollectionListing, EntryListing};
 use triton_records::CollectionRecord;
 
 use crate::{
-    app::App,
     base::http::list_items,
     library::{
         access::{AuthorizedCollection, Manage, Own},
@@ -32,7 +31,10 @@ use crate::{
         links::hand_ins,
         videos::routes::video_list::{cursor, language, page_limit, position},
     },
-    teaching::statistics::attendance::{self, own_progress},
+    teaching::{
+        Teaching,
+        statistics::attendance::{self, own_progress},
+    },
 };
 
 /// The time for which a collection stays in the list of due ones after its date.
@@ -47,7 +49,7 @@ const OVERDUE_LISTED_FOR: SignedDuration = SignedDuration::from_hours(7 * 24);
     responses((status = 200, description = "A page of collections.", body = Page<Collection>))
 )]
 pub(super) async fn list(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     caller: Identity,
     Query(query): Query<CollectionQuery>,
     headers: HeaderMap,
@@ -100,7 +102,7 @@ pub(super) async fn list(
 }
 
 async fn summary(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     collection: &CollectionRecord,
     pinned: &[CollectionId],
@@ -124,7 +126,7 @@ async fn summary(
     )
 )]
 pub(super) async fn edit(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     headers: HeaderMap,
     Json(patch): Json<CollectionPatch>,
@@ -147,7 +149,7 @@ pub(super) async fn edit(
     )
 )]
 pub(super) async fn delete(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Own>,
 ) -> Result<StatusCode, ApiError> {
     collections::delete(&app, &caller, collection.id).await?;

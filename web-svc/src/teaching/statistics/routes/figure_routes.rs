@@ -12,9 +12,8 @@ use triton_http::{
 
 use super::{csv_tables::Table, videos_of};
 use crate::{
-    app::App,
     library::access::{Authorized, AuthorizedCollection, Manage},
-    teaching::statistics::summary,
+    teaching::{Teaching, statistics::summary},
 };
 
 /// Get the statistics of a video.
@@ -26,7 +25,7 @@ use crate::{
     )
 )]
 pub(super) async fn of_video(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Authorized { video, .. }: Authorized<Manage>,
 ) -> Result<Json<Statistics>, ApiError> {
     Ok(Json(summary::of_video(&app.store, &video.value).await?))
@@ -41,7 +40,7 @@ pub(super) async fn of_video(
     )
 )]
 pub(super) async fn of_video_as_csv(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Authorized { video, .. }: Authorized<Manage>,
     Query(TableQuery { table }): Query<TableQuery>,
     Query(CsvQuery { separator }): Query<CsvQuery>,
@@ -61,7 +60,7 @@ pub(super) async fn of_video_as_csv(
     )
 )]
 pub(super) async fn of_collection(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
 ) -> Result<Json<Statistics>, ApiError> {
     Ok(Json(summary::of_videos(&app.store, &videos_of(&app, &caller, &collection).await?).await?))
@@ -76,7 +75,7 @@ pub(super) async fn of_collection(
     )
 )]
 pub(super) async fn of_collection_as_csv(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
     Query(TableQuery { table }): Query<TableQuery>,
     Query(CsvQuery { separator }): Query<CsvQuery>,

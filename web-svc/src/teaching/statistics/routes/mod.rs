@@ -16,9 +16,9 @@ use triton_metadata::store::{EntryListing, StoreError};
 use triton_records::{CollectionRecord, VideoRecord};
 use utoipa_axum::router::OpenApiRouter;
 
-use crate::{app::App, library::collections::entries};
+use crate::{library::collections::entries, teaching::Teaching};
 
-pub(crate) fn routes() -> OpenApiRouter<App> {
+pub(crate) fn routes() -> OpenApiRouter<Teaching> {
     OpenApiRouter::new()
         .routes(routes!(figure_routes::of_video))
         .routes(routes!(figure_routes::of_video_as_csv))
@@ -33,12 +33,16 @@ pub(crate) fn routes() -> OpenApiRouter<App> {
 }
 
 /// The route for players. Unlike the other media routes, it needs the caller's identity.
-pub(crate) fn player_routes() -> OpenApiRouter<App> {
+pub(crate) fn player_routes() -> OpenApiRouter<Teaching> {
     OpenApiRouter::new().routes(routes!(played_route::report))
 }
 
 /// The videos whose home is the collection, in its order. Loans and shortcuts give its editors no right to a video's figures.
-async fn videos_of(app: &App, caller: &Identity, collection: &CollectionRecord) -> Result<Vec<VideoId>, StoreError> {
+async fn videos_of(
+    app: &Teaching,
+    caller: &Identity,
+    collection: &CollectionRecord,
+) -> Result<Vec<VideoId>, StoreError> {
     let at_home = app.store.videos_at_home_in(collection.id).await?;
     let listed = entries::listed(app, caller, collection, EntryListing::default()).await?;
     Ok(listed.into_iter().map(|video| video.id).filter(|id| at_home.binary_search(id).is_ok()).collect())
@@ -46,7 +50,7 @@ async fn videos_of(app: &App, caller: &Identity, collection: &CollectionRecord) 
 
 /// The videos whose attendance the collection records: its own and the lent ones, in its order.
 pub(crate) async fn attended_videos_of(
-    app: &App,
+    app: &Teaching,
     caller: &Identity,
     collection: &CollectionRecord,
 ) -> Result<Vec<VideoId>, StoreError> {

@@ -19,12 +19,11 @@ use triton_http::{
 };
 
 use crate::{
-    app::App,
     library::{
         access::Playable,
         videos::{self, not_found},
     },
-    teaching::statistics::Reporter,
+    teaching::{Teaching, statistics::Reporter},
 };
 
 /// Report what a player has played.
@@ -43,7 +42,7 @@ use crate::{
     )
 )]
 pub(super) async fn report(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     playable: Playable,
     caller: Identity,
     address: ClientAddress,

@@ -17,12 +17,11 @@ use triton_metadata::store::EntryListing;
 
 use super::attendance_routes::require_attendee;
 use crate::{
-    app::App,
     library::{
         access::{Authorized, AuthorizedCollection, Watch, loan_view::recording_collection},
         videos::routes::video_list::language,
     },
-    teaching::statistics::attendance::own_progress::OwnAttendance,
+    teaching::{Teaching, statistics::attendance::own_progress::OwnAttendance},
 };
 
 /// Get your own progress in a collection.
@@ -38,7 +37,7 @@ use crate::{
     )
 )]
 pub(super) async fn of_collection(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Watch>,
     headers: HeaderMap,
 ) -> Result<Json<OwnProgress>, ApiError> {
@@ -60,7 +59,7 @@ pub(super) async fn of_collection(
     )
 )]
 pub(super) async fn of_video(
-    State(app): State<App>,
+    State(app): State<Teaching>,
     Authorized { video, collections, caller, .. }: Authorized<Watch>,
     query: Result<Query<ShowQuery>, ApiError>,
 ) -> Result<Json<OwnShare>, ApiError> {

@@ -8,9 +8,9 @@ use triton_captions::{to_subrip, to_text};
 use triton_http::{ApiError, request::extract::Path};
 
 use crate::{
-    app::App,
     base::http::immutable_content::ContentMeta,
     library::{
+        Library,
         access::{Freshness, Playable},
         playback::{
             presentation::WhileEarly,
@@ -43,7 +43,7 @@ pub(crate) struct CaptionFile {
     )
 )]
 pub(crate) async fn file(
-    State(app): State<App>,
+    State(app): State<Library>,
     playable: Playable,
     Path(CaptionFile { file }): Path<CaptionFile>,
     headers: HeaderMap,

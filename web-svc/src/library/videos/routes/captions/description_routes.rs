@@ -21,9 +21,9 @@ use utoipa::{
 
 use super::CaptionPath;
 use crate::{
-    app::App,
     base::http::etag::Precondition,
     library::{
+        Library,
         access::{Authorized, Manage},
         videos::captions,
     },
@@ -57,7 +57,7 @@ const LANGUAGE_CHARS_MAX: usize = 24;
     )
 )]
 pub(crate) async fn put(
-    app: State<App>,
+    app: State<Library>,
     authorized: Authorized<Manage>,
     Path(CaptionPath { language }): Path<CaptionPath>,
     version: Query<VersionQuery>,
@@ -91,7 +91,7 @@ pub(crate) async fn put(
     )
 )]
 pub(crate) async fn delete(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, video, .. }: Authorized<Manage>,
     Path(CaptionPath { language }): Path<CaptionPath>,
     precondition: Precondition,

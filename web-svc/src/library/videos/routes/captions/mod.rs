@@ -24,9 +24,9 @@ use triton_http::{
 
 use self::caption_body::ReceivedFile;
 use crate::{
-    app::App,
     base::http::etag::Precondition,
     library::{
+        Library,
         access::{Authorized, Manage, Watch, media_prefix},
         videos::captions::{self, NewCaption},
     },
@@ -51,7 +51,7 @@ pub(crate) struct CaptionPath {
     )
 )]
 pub(super) async fn list(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { video, collections, caller, .. }: Authorized<Watch>,
 ) -> Result<Json<Page<Caption>>, ApiError> {
     let video = video.value;
@@ -96,7 +96,7 @@ pub(super) async fn list(
     )
 )]
 pub(super) async fn put(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, video, collections, caller }: Authorized<Manage>,
     Path(CaptionPath { language }): Path<CaptionPath>,
     Query(query): Query<CaptionQuery>,
@@ -156,7 +156,7 @@ pub(super) async fn put(
     )
 )]
 pub(super) async fn post(
-    app: State<App>,
+    app: State<Library>,
     authorized: Authorized<Manage>,
     path: Path<CaptionPath>,
     query: Query<CaptionQuery>,
@@ -185,7 +185,7 @@ pub(super) async fn post(
     )
 )]
 pub(super) async fn delete(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, .. }: Authorized<Manage>,
     Path(CaptionPath { language }): Path<CaptionPath>,
     precondition: Precondition,

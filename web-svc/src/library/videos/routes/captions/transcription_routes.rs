@@ -9,12 +9,10 @@ use triton_api::{
 use triton_http::{ApiError, request::extract::Json};
 use triton_records::Event;
 
-use crate::{
-    app::App,
-    library::{
-        access::{Authorized, Manage},
-        videos::{lifecycle, transcription},
-    },
+use crate::library::{
+    Library,
+    access::{Authorized, Manage},
+    videos::{lifecycle, transcription},
 };
 
 /// Transcribe a video.
@@ -35,7 +33,7 @@ use crate::{
     )
 )]
 pub(crate) async fn start(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, .. }: Authorized<Manage>,
     request: Option<Json<NewTranscription>>,
 ) -> Result<(StatusCode, Json<Transcription>), ApiError> {
@@ -56,7 +54,7 @@ pub(crate) async fn start(
     )
 )]
 pub(crate) async fn cancel(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, .. }: Authorized<Manage>,
 ) -> Result<StatusCode, ApiError> {
     lifecycle::apply(&app, &permit, Event::TranscriptionCancelled).await?;

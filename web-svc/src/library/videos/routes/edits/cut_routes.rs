@@ -15,9 +15,9 @@ use triton_http::{
 };
 
 use crate::{
-    app::App,
     base::http::etag::Tagged,
     library::{
+        Library,
         access::{Authorized, Manage, tagged},
         videos::lifecycle::{cuts, queue_limit::check_queue},
     },
@@ -42,7 +42,7 @@ use crate::{
     )
 )]
 pub(super) async fn put(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
     Query(VersionQuery { generation }): Query<VersionQuery>,
     Json(NewCuts { keep }): Json<NewCuts>,
@@ -64,7 +64,7 @@ pub(super) async fn put(
     )
 )]
 pub(super) async fn delete(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
 ) -> Result<Tagged, ApiError> {
     tagged(&app, &caller, &Box::pin(cuts::undo(&app, &permit)).await?).await

@@ -7,9 +7,9 @@ mod uncut_routes;
 use triton_http::routes;
 use utoipa_axum::router::OpenApiRouter;
 
-use crate::app::App;
+use crate::library::Library;
 
-pub(super) fn routes() -> OpenApiRouter<App> {
+pub(super) fn routes() -> OpenApiRouter<Library> {
     OpenApiRouter::new()
         .routes(routes!(cut_routes::put, cut_routes::delete))
         .routes(routes!(sound_route::put))

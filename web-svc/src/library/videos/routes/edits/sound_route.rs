@@ -14,9 +14,9 @@ use triton_http::{ApiError, request::extract::Json};
 use triton_records::Event;
 
 use crate::{
-    app::App,
     base::http::etag::Tagged,
     library::{
+        Library,
         access::{Authorized, Manage, tagged},
         videos::lifecycle::{self, queue_limit::check_queue},
     },
@@ -37,7 +37,7 @@ use crate::{
     )
 )]
 pub(super) async fn put(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
     Json(choice): Json<SoundChoice>,
 ) -> Result<(StatusCode, Tagged), ApiError> {

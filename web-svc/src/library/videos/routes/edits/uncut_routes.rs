@@ -21,12 +21,12 @@ use triton_media::{PEAK_INTERVAL_MS, Presentation};
 use triton_records::{CaptionRecord, Published, VideoRecord};
 
 use crate::{
-    app::App,
     base::http::{
         immutable_content::{self, Content, ContentMeta},
         relay::relay,
     },
     library::{
+        Library,
         access::{Authorized, Manage},
         playback::{
             generation_output::{CUES, SPRITE},
@@ -59,7 +59,7 @@ pub(super) struct UncutFile {
     )
 )]
 pub(super) async fn show(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { video, .. }: Authorized<Manage>,
 ) -> Result<Json<Uncut>, ApiError> {
     let (video, (uncut, presentation)) = (&video.value, presentation_of(&app, &video.value).await?);
@@ -100,7 +100,7 @@ pub(super) async fn show(
     )
 )]
 pub(super) async fn file(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { video, .. }: Authorized<Manage>,
     Path(UncutFile { file }): Path<UncutFile>,
     Query(VersionQuery { generation }): Query<VersionQuery>,
@@ -142,7 +142,7 @@ pub(super) async fn file(
     )
 )]
 pub(super) async fn media_file(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { video, .. }: Authorized<Manage>,
     Path(MediaFile { generation, rendition, file }): Path<MediaFile>,
     headers: HeaderMap,
@@ -169,7 +169,7 @@ pub(super) async fn media_file(
     )
 )]
 pub(super) async fn waveform(
-    State(app): State<App>,
+    State(app): State<Library>,
     Authorized { video, .. }: Authorized<Manage>,
     Query(WaveformQuery { piece }): Query<WaveformQuery>,
 ) -> Result<Json<Waveform>, ApiError> {
@@ -188,13 +188,18 @@ pub(super) async fn waveform(
     Ok(Json(Waveform { start_ms, interval_ms: PEAK_INTERVAL_MS, peaks }))
 }
 
-async fn presentation_of<'a>(app: &App, video: &'a VideoRecord) -> Result<(&'a Published, Presentation), ApiError> {
+async fn presentation_of<'a>(app: &Library, video: &'a VideoRecord) -> Result<(&'a Published, Presentation), ApiError> {
     let uncut = video.uncut()?;
     Ok((uncut, presentation::complete(&app.store, video.id, uncut.generation).await?))
 }
 
 /// Uploaded captions hide embedded ones.
-async fn captions(app: &App, video: &VideoRecord, uncut: &Published, language: &Language) -> Result<String, ApiError> {
+async fn captions(
+    app: &Library,
+    video: &VideoRecord,
+    uncut: &Published,
+    language: &Language,
+) -> Result<String, ApiError> {
     if let Some(sources) = video.caption_sources().remove(language)
         && let Some(text) = complete_captions::read(app, video.id, sources).await?
     {
