@@ -7,9 +7,9 @@ use triton_accounts::grant;
 use triton_api::rest::video::route;
 use triton_media::live::LiveFormat;
 use triton_metadata::store::Publication;
-use triton_records::{BroadcastRecord, VideoRecord};
+use triton_records::BroadcastRecord;
 
-use super::{live_media, media::segment_meta};
+use super::{live_media, media::segment_meta, media_file::MediaFile};
 use crate::{
     base::http::{cross_origin, immutable_content::Content},
     library::{Library, access::Playable},
@@ -24,35 +24,31 @@ pub(crate) fn answer(app: &Library, uri: &Uri, headers: &HeaderMap) -> Option<(&
         Some((grant, path)) => (Some(grant), path),
         None => (None, uri.path()),
     };
-    let (id, rest) = path.strip_prefix(route::MEDIA_PREFIX)?.split_once('/')?;
-    let playable = Playable::from_memory(app, id.parse().ok()?, grant)?;
-    let (route, mut answer) = if rest == "manifest.mpd" && uri.query() == Some(LiveFormat::DASH_QUERY) {
+    let (route, mut answer) = if uri.query() == Some(LiveFormat::DASH_QUERY) {
+        let id = path.strip_prefix(route::MEDIA_PREFIX)?.strip_suffix("/manifest.mpd")?;
+        let playable = Playable::from_memory(app, id.parse().ok()?, grant)?;
         let broadcast = playable.broadcast(BroadcastRecord::GENERATION)?;
         (route::DASH, live_media::dash(app, &playable, broadcast, headers).now_or_never()?.ok()?)
     } else {
-        (route::MEDIA_FILE, segment(app, &playable, rest, headers)?)
+        let path = MediaFile::parse(path)?;
+        (route::MEDIA_FILE, segment(app, &Playable::from_memory(app, path.id, grant)?, &path, headers)?)
     };
     cross_origin::allow(answer.headers_mut());
     Some((route, answer))
 }
 
-/// `path` begins with the generation, which has to be the current one.
-fn segment(app: &Library, playable: &Playable, path: &str, headers: &HeaderMap) -> Option<Response> {
-    let mut names = path.split('/');
-    let generation = names.next()?.parse().ok()?;
-    let rendition = names.next()?;
-    let file = names.next()?;
-    if names.next().is_some() || playable.publication() != Publication::Playing(generation) {
+fn segment(app: &Library, playable: &Playable, path: &MediaFile<'_>, headers: &HeaderMap) -> Option<Response> {
+    let MediaFile { id, generation, rendition, file } = path;
+    if playable.publication() != Publication::Playing(*generation) {
         return None;
     }
-    let id = playable.id();
-    let blob = if let Some(broadcast) = playable.broadcast(generation) {
+    let blob = if let Some(broadcast) = playable.broadcast(*generation) {
         let number = BroadcastRecord::segment_number(file)?;
-        let blob = app.hot_cache.get_if_cached(&broadcast.segment(id, rendition, number)?)?;
+        let blob = app.hot_cache.get_if_cached(&broadcast.segment(*id, rendition, number)?)?;
         live_media::count_viewer(app, playable, rendition, number).now_or_never()?;
         blob
     } else {
-        app.hot_cache.get_if_cached(&VideoRecord::media_file(id, generation, rendition, file)?)?
+        app.hot_cache.get_if_cached(&path.key()?)?
     };
     let meta = segment_meta(playable, rendition, app.now());
     Content { etag: &blob.etag, len_bytes: blob.content.len() as u64, meta }.answer_from(&blob.content, headers).ok()

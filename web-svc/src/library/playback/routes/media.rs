@@ -4,7 +4,6 @@ use axum::{extract::State, response::Response};
 use bytes::Bytes;
 use http::{HeaderMap, Uri};
 use jiff::Timestamp;
-use serde::Deserialize;
 use triton_api::{
     BlobKey, Generation, ProblemType, VideoId,
     rest::{
@@ -12,15 +11,12 @@ use triton_api::{
         video::{PosterQuery, VideoState, route},
     },
 };
-use triton_http::{
-    ApiError,
-    request::extract::{Path, Query},
-};
+use triton_http::{ApiError, request::extract::Query};
 use triton_media::{EarlyTrack, Presentation, RenditionName, TextRendition, live::LiveFormat, small_poster};
 use triton_metadata::store::Publication;
-use triton_records::{BroadcastRecord, CaptionRecord, DeckRecord, Published, VideoRecord};
+use triton_records::{BroadcastRecord, CaptionRecord, Published, VideoRecord};
 
-use super::{early_media, live_media};
+use super::{early_media, live_media, media_file::MediaFile};
 use crate::{
     base::http::{
         admission::Shortage,
@@ -166,13 +162,6 @@ pub(super) async fn storyboard_sprite(
     still_image(&app, &playable, "storyboard.jpg", "image/jpeg", &headers).await
 }
 
-#[derive(Debug, Deserialize)]
-pub(crate) struct MediaFile {
-    pub(crate) generation: Generation,
-    pub(crate) rendition: String,
-    pub(crate) file: String,
-}
-
 /// Get a file of a rendition.
 ///
 /// The file is a media playlist (`index.m3u8`), an init segment (`init.mp4`) or a media segment (`seg-00001.m4s`).
@@ -199,17 +188,17 @@ pub(crate) struct MediaFile {
 pub(super) async fn file(
     State(app): State<Library>,
     playable: Playable,
-    Path(MediaFile { generation, rendition, file }): Path<MediaFile>,
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
-    if let Some(broadcast) = playable.broadcast(generation) {
-        return live_media::file(&app, &playable, broadcast, (&rendition, &file), &uri, &headers).await;
+    let path = MediaFile::parse(uri.path());
+    let path = path.ok_or_else(|| ApiError::bad_request("Invalid URL: the generation or a name cannot be read."))?;
+    if let Some(broadcast) = playable.broadcast(path.generation) {
+        return live_media::file(&app, &playable, broadcast, (&path.rendition, &path.file), &uri, &headers).await;
     }
-    if let Some(track) = EarlyTrack::of(&rendition) {
-        return Box::pin(early_media::file(&app, &playable, (generation, track, &file), &headers)).await;
+    if let Some(track) = EarlyTrack::of(&path.rendition) {
+        return Box::pin(early_media::file(&app, &playable, (path.generation, track, &path.file), &headers)).await;
     }
-    let path = MediaFile { generation, rendition, file };
     let answer = final_file(&app, &playable, &path, &uri, &headers).await;
     let is_missing = answer.as_ref().is_err_and(|error| error.kind() == ProblemType::NotFound);
     if is_missing && Box::pin(wait_for_beginning(&app, playable.id(), &path.rendition)).await? {
@@ -221,7 +210,7 @@ pub(super) async fn file(
 async fn final_file(
     app: &Library,
     playable: &Playable,
-    MediaFile { generation, rendition, file }: &MediaFile,
+    path @ MediaFile { generation, rendition, file, .. }: &MediaFile<'_>,
     uri: &Uri,
     headers: &HeaderMap,
 ) -> Result<Response, ApiError> {
@@ -229,10 +218,7 @@ async fn final_file(
         let is_event = uri.query() == Some(Presentation::EVENT_QUERY);
         return media_playlist(app, playable, *generation, rendition, is_event, headers).await;
     }
-    let key = VideoRecord::media_file(playable.id(), *generation, rendition, file);
-    // Slides can be hidden, so only their own routes serve them.
-    let key = key.filter(|_| rendition != DeckRecord::FOLDER);
-    let key = key.ok_or_else(|| ApiError::not_found("This is not the name of a video file."))?;
+    let key = path.key().ok_or_else(|| ApiError::not_found("This is not the name of a video file."))?;
     let meta = segment_meta(playable, rendition, app.now());
     match playable.publication() {
         Publication::Playing(playing) if playing == *generation => {

@@ -6,6 +6,7 @@ mod early_media;
 pub(crate) mod from_memory;
 mod live_media;
 pub(crate) mod media;
+pub(crate) mod media_file;
 pub(crate) mod zip_routes;
 pub mod zip_stream;
 

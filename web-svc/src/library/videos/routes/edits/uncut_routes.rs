@@ -31,7 +31,7 @@ use crate::{
         playback::{
             generation_output::{CUES, SPRITE},
             presentation,
-            routes::media::{MediaFile, segment_type},
+            routes::{media::segment_type, media_file::MediaFile},
         },
         videos::lifecycle::complete_captions,
     },
@@ -144,7 +144,7 @@ pub(super) async fn file(
 pub(super) async fn media_file(
     State(app): State<Library>,
     Authorized { video, .. }: Authorized<Manage>,
-    Path(MediaFile { generation, rendition, file }): Path<MediaFile>,
+    Path(MediaFile { generation, rendition, file, .. }): Path<MediaFile<'static>>,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     if video.value.uncut()?.generation != generation {
