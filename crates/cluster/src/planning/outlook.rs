@@ -91,7 +91,13 @@ fn mend(situation: &Situation) -> Option<Mend> {
     if !is_needed(weights::usable_with(situation, &fitted, layout.replicas)) {
         return None;
     }
-    let proposal = planner::propose(situation, &StagedLayout::default(), Purpose::Spread(layout.replicas)).ok()??;
+    let proposal = match planner::propose(situation, &StagedLayout::default(), Purpose::Spread(layout.replicas)) {
+        Ok(proposal) => proposal?,
+        Err(error) => {
+            tracing::debug!(?error, "the planner finds no better spread of the copies");
+            return None;
+        }
+    };
     let usable_bytes_after = usable_bytes(situation, &partition_counts(&proposal.next))?;
     is_needed(usable_bytes_after).then(|| Mend {
         crowded_partitions,

@@ -22,6 +22,14 @@ const SAVE_PAUSE_MS = 5_000;
 
 type Choice = Pick<Dropped, 'files'> & Partial<Dropped>;
 
+function refusedRow(name: string, what: string, todo: string, collection: string | null): UploadItem {
+  return Object.assign(UploadItem.refused(name, 0, { what, why: null, todo, reference: null }), { collection });
+}
+
+function tooManyRow(count: number, collection: string | null): UploadItem {
+  return refusedRow(m.upload_choice({ count }), m.upload_too_many({ max: formatNumber(ITEMS_MAX) }), m.upload_too_many_hint(), collection);
+}
+
 export class UploadQueue {
   items: UploadItem[] = $state.raw([]);
   /** The paths of the chosen files that get no row. */
@@ -83,21 +91,25 @@ export class UploadQueue {
   async #addNow({ files, paths, unreadable = [] }: Choice, collection: string | null): Promise<void> {
     const { groups, strayCaptions, others } = groupFiles(files, paths);
     const { added, continued, similar } = await sortIn(groups, this.items, collection);
-    const refuse = (name: string, what: string, todo: string): UploadItem =>
-      Object.assign(UploadItem.refused(name, 0, { what, why: null, todo, reference: null }), { collection });
-    const refused = unreadable.map((path) => refuse(path, m.upload_not_read(), m.upload_not_read_hint()));
     // People could not tell which files a partly taken choice lacks.
     const fits = added.length === 0 || this.items.length + added.length <= ITEMS_MAX;
-    if (!fits) refused.push(refuse(m.upload_choice({ count: added.length }), m.upload_too_many({ max: formatNumber(ITEMS_MAX) }), m.upload_too_many_hint()));
     for (const { item, candidate } of continued) if (item.needsFile) item.take(candidate);
-    // These paths replace the rows of an earlier drop that could not read them.
-    const tried = new Set([...unreadable, ...(fits ? files : []).map((file) => paths?.get(file) ?? file.webkitRelativePath)]);
-    const earlier = this.items.filter((item) => !(item.isRefused && item.size_bytes === 0 && tried.has(item.name)));
-    this.items = earlier.concat(refused, fits ? added : []);
+
+    const takenPaths = fits ? files.map((file) => paths?.get(file) ?? file.webkitRelativePath) : [];
+    this.#removeUnreadableRows(new Set([...unreadable, ...takenPaths]));
+    const unreadableRows = unreadable.map((path) => refusedRow(path, m.upload_not_read(), m.upload_not_read_hint(), collection));
+    this.items = this.items.concat(unreadableRows, fits ? added : [tooManyRow(added.length, collection)]);
+
     this.leftOut = { captions: union(this.leftOut.captions, strayCaptions), others: union(this.leftOut.others, others) };
     if (groups.length === 0 && (paths || files.length > 0)) toaster.show(m.collect_no_videos());
+
     void this.#compare(similar);
     this.start();
+  }
+
+  /** Removes the rows of an earlier drop that could not read these paths. */
+  #removeUnreadableRows(paths: Set<string>): void {
+    this.items = this.items.filter((item) => !(item.isRefused && item.size_bytes === 0 && paths.has(item.name)));
   }
 
   /** Adds the files that differ from the row with their name and size. */

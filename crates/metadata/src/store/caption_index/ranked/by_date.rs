@@ -53,8 +53,8 @@ impl Ranking<'_> {
         let rows: HashSet<i64> = recorded.iter().map(|video| video.row).collect();
         let (mut videos, _) = Lookup::run(&mut self.scope, &mut question, &dates.other_words).await?;
         videos.retain(|video| {
-            let lead: i32 = subjects(&question, video).map(|is_found| if is_found { 1 } else { -1 }).sum();
-            rows.contains(&video.video.row) && lead >= 0
+            let found = subjects(&question, video).filter(|is_found| *is_found).count();
+            rows.contains(&video.video.row) && 2 * found >= subjects(&question, video).count()
         });
         self.scorer.words = self.scorer.words.max(question.words.len() + question.phrases.len() + 1);
         for video in &mut videos {
