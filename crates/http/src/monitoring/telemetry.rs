@@ -1,13 +1,21 @@
 //! Structured logs.
 
-use std::io::{self, IsTerminal as _};
+use std::{
+    fmt,
+    io::{self, IsTerminal as _},
+};
 
 use clap::ValueEnum;
 use thiserror::Error;
+use tracing::Event;
 use tracing_subscriber::{
-    EnvFilter, Layer as _,
+    EnvFilter, Layer as _, Registry,
     filter::{FilterExt as _, LevelFilter, filter_fn},
-    fmt::writer::BoxMakeWriter,
+    fmt::{
+        FmtContext, FormatEvent, FormatFields,
+        format::{Format, Writer},
+        writer::BoxMakeWriter,
+    },
     layer::SubscriberExt as _,
     util::SubscriberInitExt as _,
 };
@@ -33,6 +41,9 @@ pub struct LogArgs {
     /// The format of log lines; `auto` is `human` on a terminal, and otherwise `json`
     #[arg(long, global = true, env = "TRITON_LOG_FORMAT", value_enum, default_value_t)]
     pub log_format: LogFormat,
+    /// Returns the target that a line shows instead of the path of its module.
+    #[arg(skip)]
+    pub target_of: Option<fn(&str) -> Option<String>>,
 }
 
 /// Reasons for logging not to start.
@@ -69,10 +80,37 @@ fn init_with(args: &LogArgs, writer: BoxMakeWriter) -> Result<(), TelemetryError
     let has_ids = filter_fn(|callsite| callsite.is_span() && callsite.fields().field("trace.id").is_some());
     let filter = filter.or(has_ids.with_max_level_hint(LevelFilter::INFO));
     let lines = tracing_subscriber::fmt::layer().with_writer(writer);
+    let target_of = args.target_of.unwrap_or(|_| None);
     let lines = if json {
-        lines.json().flatten_event(true).with_current_span(true).with_span_list(shows_all_spans).boxed()
+        let lines = lines.json().flatten_event(true).with_current_span(true).with_span_list(shows_all_spans);
+        lines.map_event_format(|format| Retargeted { format, target_of, label: "\"target\":\"" }).boxed()
     } else {
-        lines.with_ansi(io::stderr().is_terminal()).boxed()
+        let has_colours = io::stderr().is_terminal();
+        let format = Format::default().with_ansi(has_colours);
+        lines.with_ansi(has_colours).event_format(Retargeted { format, target_of, label: "" }).boxed()
     };
     Ok(tracing_subscriber::registry().with(lines.with_filter(filter)).try_init()?)
+}
+
+/// Replaces the target in the text of a line, because tracing cannot change that of an event.
+struct Retargeted<F> {
+    format: F,
+    target_of: fn(&str) -> Option<String>,
+    /// The text before the target.
+    label: &'static str,
+}
+
+impl<N: for<'a> FormatFields<'a> + 'static, F: FormatEvent<Registry, N>> FormatEvent<Registry, N> for Retargeted<F> {
+    fn format_event(
+        &self,
+        context: &FmtContext<'_, Registry, N>,
+        mut writer: Writer<'_>,
+        event: &Event<'_>,
+    ) -> fmt::Result {
+        let module = event.metadata().target();
+        let Some(target) = (self.target_of)(module) else { return self.format.format_event(context, writer, event) };
+        let mut line = String::new();
+        self.format.format_event(context, Writer::new(&mut line), event)?;
+        writer.write_str(&line.replacen(&[self.label, module].concat(), &[self.label, &target].concat(), 1))
+    }
 }
