@@ -180,7 +180,7 @@ impl Accounts {
     /// enough.
     fn check_operator(&self, identity: &Identity) -> Result<(), ApiError> {
         if matches!(identity, Identity::Operator { is_signed: false }) && self.0.config.secret.is_some() {
-            return Err(ApiError::new(ProblemType::Unauthorized, SignatureError::Missing.to_string()));
+            return Err(SignatureError::Missing.into());
         }
         identity.require_admin()
     }

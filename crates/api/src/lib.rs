@@ -29,7 +29,10 @@ pub use id::{
 pub use language::Language;
 pub use record_kind::RecordKind;
 pub use refusal::Refusal;
-pub use rest::problem::{Problem, ProblemType};
+pub use rest::{
+    problem::{Problem, ProblemType},
+    problem_code::ProblemCode,
+};
 pub use triton_ids::{blob, id, language};
 pub use unknown_fields::UnknownFields;
 

@@ -1,6 +1,6 @@
 //! The error of code that decides without I/O. A service turns it into a problem.
 
-use crate::ProblemType;
+use crate::{ProblemCode, ProblemType};
 
 /// The reason why a change is not possible.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -10,12 +10,20 @@ pub struct Refusal {
     pub kind: ProblemType,
     /// The text for the client.
     pub reason: String,
+    /// The code of the problem, if it is more exact than the type.
+    pub code: Option<ProblemCode>,
 }
 
 impl Refusal {
     /// Refuses a change with a text for the client.
     pub fn new(kind: ProblemType, reason: impl Into<String>) -> Self {
-        Self { kind, reason: reason.into() }
+        Self { kind, reason: reason.into(), code: None }
+    }
+
+    /// Names the exact cause.
+    #[must_use]
+    pub fn with_code(self, code: ProblemCode) -> Self {
+        Self { code: Some(code), ..self }
     }
 
     /// Refuses a detail, such as a title.

@@ -16,7 +16,7 @@ use jiff::Timestamp;
 use thiserror::Error;
 use uuid::Uuid;
 
-use crate::BlobHash;
+use crate::{BlobHash, ProblemCode};
 
 /// The header with the signature.
 pub const SIGNATURE_HEADER: &str = "triton-signature";
@@ -122,7 +122,7 @@ pub struct Signature {
 
 /// The reason for refusing a request's signature.
 ///
-/// Clients of other releases recognise `Missing` and `Wrong` by their texts, so these never change.
+/// Clients up to 0.5.0 recognise `Missing`, `Wrong` and `Stale` by their texts, so these never change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum SignatureError {
     /// The header is missing, or it does not have the form `seconds.nonce.mac`.
@@ -146,6 +146,18 @@ pub enum SignatureError {
     /// The signature has version 1, which does not cover the content of the request.
     #[error("the request is signed by an older version: use the tritonctl of the server's version")]
     Outdated,
+}
+
+impl SignatureError {
+    /// The code of its problem document.
+    pub fn code(self) -> Option<ProblemCode> {
+        match self {
+            Self::Missing => Some(ProblemCode::SignatureMissing),
+            Self::Wrong => Some(ProblemCode::SignatureWrong),
+            Self::Stale => Some(ProblemCode::SignatureExpired),
+            Self::Receiver | Self::Repeated | Self::Content | Self::Outdated => None,
+        }
+    }
 }
 
 impl ClusterSecret {

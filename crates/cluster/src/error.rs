@@ -6,7 +6,7 @@ use triton_http::ApiError;
 use triton_placement::PlacementError;
 
 use triton_client::ClientError;
-use triton_metadata::{journal::JournalError, store::StoreError};
+use triton_metadata::{journal::JournalError, membership::OlderServiceError, store::StoreError};
 
 /// The reasons why the cluster cannot start.
 #[derive(Debug, Error)]
@@ -74,6 +74,9 @@ pub enum ClusterError {
     /// The current state does not allow it; the text is a sentence that says what to do.
     #[error("{0}")]
     Refused(String),
+    /// A process is too old for the change.
+    #[error(transparent)]
+    OlderService(#[from] OlderServiceError),
     /// Only the cluster secret lets services trust a node's certificate.
     #[error("TLS needs a cluster secret: restart every service with the same TRITON_CLUSTER_SECRET_FILE.")]
     TlsWithoutSecret,
@@ -147,6 +150,7 @@ impl From<ClusterError> for ApiError {
             ClusterError::Refused(_) | ClusterError::TlsWithoutSecret | ClusterError::Loss { .. } => {
                 ProblemType::Conflict
             }
+            ClusterError::OlderService(cause) => return (*cause).into(),
             ClusterError::Infeasible(_) => ProblemType::Infeasible,
             ClusterError::EpochMoved { .. } => ProblemType::PreconditionFailed,
             ClusterError::Journal(JournalError::Conflict { .. }) => {
@@ -156,8 +160,11 @@ impl From<ClusterError> for ApiError {
                 );
             }
             ClusterError::Journal(cause) if cause.is_outage() => {
-                return Self::new(ProblemType::Unavailable, "The metadata cannot be changed right now.")
-                    .with_cause(error);
+                return Self::new(
+                    ProblemType::Unavailable,
+                    "The metadata cannot be changed right now. Try again in a moment.",
+                )
+                .with_cause(error);
             }
             ClusterError::NoLayout | ClusterError::Journal(_) | ClusterError::Store(_) | ClusterError::Panicked(_) => {
                 return Self::internal(error);

@@ -10,7 +10,7 @@ use http::{
     HeaderMap, HeaderName, HeaderValue, StatusCode,
     header::{CONTENT_TYPE, RETRY_AFTER},
 };
-use triton_api::{Problem, ProblemType, Refusal, rest::problem::PROBLEM_JSON};
+use triton_api::{Problem, ProblemCode, ProblemType, Refusal, rest::problem::PROBLEM_JSON};
 
 use crate::request::request_id::RequestId;
 
@@ -29,6 +29,7 @@ pub struct ApiError(Box<Parts>);
 #[derive(Debug)]
 struct Parts {
     kind: ProblemType,
+    code: Option<ProblemCode>,
     detail: String,
     cause: Option<Cause>,
     headers: HeaderMap,
@@ -43,7 +44,15 @@ impl ApiError {
         if matches!(kind.status(), StatusCode::SERVICE_UNAVAILABLE | StatusCode::TOO_MANY_REQUESTS) {
             headers.insert(RETRY_AFTER, HeaderValue::from(RETRY_AFTER_SECONDS));
         }
-        Self(Box::new(Parts { kind, detail: detail.into(), cause: None, headers, needs_code: false, busy: false }))
+        Self(Box::new(Parts {
+            kind,
+            code: None,
+            detail: detail.into(),
+            cause: None,
+            headers,
+            needs_code: false,
+            busy: false,
+        }))
     }
 
     /// A 500, caused by a bug or a broken machine. The cause is only logged.
@@ -69,6 +78,13 @@ impl ApiError {
     /// The request has invalid syntax or an invalid parameter.
     pub fn bad_request(detail: impl Into<String>) -> Self {
         Self::new(ProblemType::BadRequest, detail)
+    }
+
+    /// Names the exact cause for programs. Otherwise, the code is the name of the type.
+    #[must_use]
+    pub fn with_code(mut self, code: impl Into<Option<ProblemCode>>) -> Self {
+        self.0.code = code.into();
+        self
     }
 
     /// Adds the cause, which is logged but not sent to the client.
@@ -111,7 +127,7 @@ impl ApiError {
 
 impl From<Refusal> for ApiError {
     fn from(refusal: Refusal) -> Self {
-        Self::new(refusal.kind, refusal.reason)
+        Self::new(refusal.kind, refusal.reason).with_code(refusal.code)
     }
 }
 
@@ -119,7 +135,7 @@ impl From<Problem> for ApiError {
     /// Forwards the error of another service. If this version does not know its type, it becomes an internal error.
     fn from(problem: Problem) -> Self {
         match problem.problem_type() {
-            Some(kind) => Self::new(kind, problem.detail),
+            Some(kind) => Self::new(kind, problem.detail).with_code(ProblemCode::named(&problem.code)),
             None => Self::internal(format!("unknown problem {}: {}", problem.kind, problem.detail)),
         }
     }
@@ -127,8 +143,11 @@ impl From<Problem> for ApiError {
 
 impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
-        let Parts { kind, detail, cause, headers, needs_code, busy } = *self.0;
+        let Parts { kind, code, detail, cause, headers, needs_code, busy } = *self.0;
         let mut problem = Problem { needs_code, busy, ..Problem::new(kind, &*detail) };
+        if let Some(code) = code {
+            code.name().clone_into(&mut problem.code);
+        }
         if problem.status == StatusCode::INTERNAL_SERVER_ERROR.as_u16() {
             "The service failed. Try again. If it fails again, search its log for the request id."
                 .clone_into(&mut problem.detail);
@@ -146,6 +165,12 @@ impl IntoResponse for ApiError {
 struct Reported {
     problem: Problem,
     cause: String,
+}
+
+/// Returns false if the response has a code that the reference does not list for its route.
+pub(crate) fn has_listed_code(response: &Response, route: &str) -> bool {
+    let code = response.extensions().get::<Reported>().and_then(|reported| ProblemCode::named(&reported.problem.code));
+    code.map(ProblemCode::routes).is_none_or(|routes| routes.is_empty() || routes.iter().any(|listed| listed == route))
 }
 
 /// Turns every error response into a problem document with the request id as its instance. For a server error, also

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use triton_api::ProblemType;
+use triton_api::{ProblemCode, ProblemType};
 use triton_http::ApiError;
 
 use crate::{
@@ -75,6 +75,6 @@ impl From<JournalError> for ApiError {
 
 impl From<OlderServiceError> for ApiError {
     fn from(error: OlderServiceError) -> Self {
-        Self::new(ProblemType::Conflict, error.to_string())
+        Self::new(ProblemType::Conflict, error.to_string()).with_code(ProblemCode::OlderService)
     }
 }

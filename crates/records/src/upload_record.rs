@@ -55,6 +55,9 @@ pub struct UploadRecord {
     /// The type of the refusal. Older records have none, and their file is not a video.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refusal: Option<ProblemType>,
+    /// The code of the refusal, if it is more exact than the type.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refusal_code: Option<String>,
     /// The length of the whole upload. While the client has not announced it, this is the maximum length.
     pub len_bytes: u64,
     /// True while the client has not announced the length.

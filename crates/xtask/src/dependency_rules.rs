@@ -66,7 +66,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "testkit",
         ],
     ),
-    ("xtask", &["admin-cli", "http", "storage-svc", "web-svc"]),
+    ("xtask", &["admin-cli", "api", "http", "storage-svc", "web-svc"]),
 ];
 
 #[test]

@@ -32,7 +32,7 @@ enum Task {
         #[arg(long)]
         check: bool,
     },
-    /// Write the reference of flags and metrics to `docs/reference/`
+    /// Write the reference of errors, flags and metrics to `docs/reference/`
     Reference,
     /// Write the manual pages and shell completions of the programs
     Manuals {

@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use serde::Deserialize;
 use tokio::time::timeout;
 use triton_api::{
-    ProblemType, UserId,
+    ProblemCode, ProblemType, UserId,
     rest::{
         account::{Scope, TOKEN_PREFIX, route::SESSION},
         lti::LAUNCH_TOKEN_PREFIX,
@@ -137,14 +137,15 @@ impl Accounts {
         let refusal = || {
             let detail =
                 "Your session has ended, or your permissions have changed. Sign in again, then repeat the request.";
-            ApiError::new(ProblemType::Conflict, detail)
+            ApiError::new(ProblemType::Conflict, detail).with_code(ProblemCode::AccessChanged)
         };
         if has_access { Ok(()) } else { Err(refusal()) }
     }
 
     async fn person_of_token(&self, token: &str) -> Result<Person, ApiError> {
         let refused = |detail: &str| ApiError::new(ProblemType::Unauthorized, detail);
-        let wrong = || refused("The API token is wrong, or it has expired or was revoked.");
+        let wrong =
+            || refused("The API token is wrong, or it has expired or was revoked.").with_code(ProblemCode::WrongToken);
         let (user_id, rest) = split_id::<UserId>(token).ok_or_else(wrong)?;
         let (id, secret) = split_id(rest).ok_or_else(wrong)?;
         let (key, now) = (RecordKey::token(user_id, id), self.now());
@@ -175,7 +176,7 @@ impl Accounts {
             return Ok(());
         }
         let detail = format!("Open {} to sign in.", self.page_address(headers, ""));
-        Err(ApiError::new(ProblemType::Forbidden, detail))
+        Err(ApiError::new(ProblemType::Forbidden, detail).with_code(ProblemCode::TlsRequired))
     }
 
     /// The value of a cookie of this service.

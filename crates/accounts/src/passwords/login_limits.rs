@@ -9,7 +9,7 @@ use std::{
 
 use moka::future::Cache;
 use tokio::sync::RwLock;
-use triton_api::{ProblemType, rest::account::folded_name};
+use triton_api::{ProblemCode, ProblemType, rest::account::folded_name};
 use triton_http::{ApiError, ClientAddress};
 
 use super::HASHES_MAX;
@@ -132,7 +132,9 @@ impl LoginLimits {
 pub(crate) fn too_many() -> ApiError {
     let detail = "There were too many wrong passwords. Wait five minutes, then try again.";
     let seconds = u32::try_from(MEMORY.as_secs()).unwrap_or(u32::MAX);
-    ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(seconds)
+    ApiError::new(ProblemType::TooManyRequests, detail)
+        .with_code(ProblemCode::TooManyPasswords)
+        .with_retry_after_seconds(seconds)
 }
 
 #[cfg(test)]

@@ -18,7 +18,7 @@ use tokio::{
     time::timeout,
 };
 use triton_api::{
-    ProblemType,
+    ProblemCode, ProblemType,
     rest::account::{PASSWORD_BYTES_MAX, PASSWORD_CHARS_MIN},
 };
 use triton_http::{ApiError, ClientAddress};
@@ -87,7 +87,8 @@ impl Accounts {
         if self.check_password(&user.name, guesser, password, user.password_hash.clone()).await? {
             return Ok(());
         }
-        Err(ApiError::new(ProblemType::Forbidden, "The current password is wrong."))
+        Err(ApiError::new(ProblemType::Forbidden, "The current password is wrong.")
+            .with_code(ProblemCode::WrongPassword))
     }
 
     /// Returns an error if there were too many wrong passwords.

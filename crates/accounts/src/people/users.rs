@@ -4,7 +4,7 @@ mod lookups;
 
 use jiff::Timestamp;
 use triton_api::{
-    ProblemType, UserId,
+    ProblemCode, ProblemType, UserId,
     rest::{
         account::{NewUser, Role, UserPatch},
         feature::Feature,
@@ -163,7 +163,7 @@ pub(crate) fn with_changed(
 }
 
 fn name_taken(name: &str) -> ApiError {
-    conflict(format!("The user name {name} is taken. Choose another one."))
+    conflict(format!("The user name {name} is taken. Choose another one.")).with_code(ProblemCode::NameTaken)
 }
 
 /// Gives the watch positions, the saved videos and the pins from the time before accounts to the first administrator. They
@@ -322,6 +322,7 @@ async fn require_other_admin(accounts: &Accounts, ids: &[UserId], change: Change
 
 pub(crate) fn only_admin() -> ApiError {
     conflict("This is the only administrator. Make somebody else an administrator first.")
+        .with_code(ProblemCode::LastAdministrator)
 }
 
 pub(crate) fn not_found(id: UserId) -> ApiError {

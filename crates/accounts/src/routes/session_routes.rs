@@ -9,7 +9,7 @@ use axum::{
 use http::{HeaderMap, HeaderValue, StatusCode, header, request::Parts};
 use jiff::SignedDuration;
 use triton_api::{
-    Page, ProblemType,
+    Page, ProblemCode, ProblemType,
     rest::account::{Credentials, NAME_CHARS_MAX, NewUser, Role, Session, SessionInfo, Setup, User, route},
 };
 use triton_http::{
@@ -100,7 +100,7 @@ pub(super) async fn sign_in(
     accounts.check_tls(&headers)?;
     let Credentials { name, password, code } = credentials;
     if name.chars().count() > NAME_CHARS_MAX {
-        return Err(ApiError::new(ProblemType::Unauthorized, "The user name or the password is wrong."));
+        return Err(wrong_password());
     }
     let account = users::find_by_name(&accounts, &name).await?;
     // Only names of accounts are logged: now and then, people type their password into the wrong field.
@@ -111,7 +111,7 @@ pub(super) async fn sign_in(
     let is_right = accounts.check_password(&name, guesser, &password, stored).await?;
     let Some(user) = user.filter(|_| is_right) else {
         tracing::info!(target: "audit", name = known_name, %client, "wrong password");
-        return Err(ApiError::new(ProblemType::Unauthorized, "The user name or the password is wrong."));
+        return Err(wrong_password());
     };
     let response = signed_in(&accounts, &user, code.as_deref(), &headers).await?;
     tracing::info!(target: "audit", who = user.name, %client, "signed in");
@@ -306,4 +306,9 @@ pub(super) fn with_cookies(mut response: Response, cookies: impl IntoIterator<It
         response.headers_mut().append(header::SET_COOKIE, cookie);
     }
     response
+}
+
+fn wrong_password() -> ApiError {
+    ApiError::new(ProblemType::Unauthorized, "The user name or the password is wrong.")
+        .with_code(ProblemCode::WrongPassword)
 }

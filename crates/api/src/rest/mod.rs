@@ -25,6 +25,7 @@ pub mod notice;
 mod open_enum;
 pub mod people;
 pub mod problem;
+pub mod problem_code;
 pub mod rebalance;
 pub mod schema;
 pub mod second_factor;

@@ -5,6 +5,8 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 use utoipa::ToSchema;
 
+use crate::{ProblemCode, rest::upload::MISSING_FILE, secret::SignatureError};
+
 /// The media type of a [`Problem`].
 pub const PROBLEM_JSON: &str = "application/problem+json";
 
@@ -133,8 +135,11 @@ impl ProblemType {
 
     /// The type's URI. It is only a name and cannot be opened.
     pub fn uri(self) -> String {
-        let name = serde_json::to_value(self).ok().and_then(|v| v.as_str().map(str::to_owned)).unwrap_or_default();
-        format!("urn:tritontube:problem:{name}")
+        format!("urn:tritontube:problem:{}", self.name())
+    }
+
+    fn name(self) -> String {
+        serde_json::to_value(self).ok().and_then(|v| v.as_str().map(str::to_owned)).unwrap_or_default()
     }
 
     fn from_uri(uri: &str) -> Option<Self> {
@@ -151,6 +156,11 @@ pub struct Problem {
     #[serde(rename = "type")]
     #[schema(example = "urn:tritontube:problem:not-found")]
     pub kind: String,
+    /// A stable name of the cause, such as `last-administrator`. Without a more exact one, it is the last part of `type`.
+    /// The list is open: later releases add codes. `docs/reference/errors.md` names those of each route.
+    #[serde(default)]
+    #[schema(example = "not-found", required = true)]
+    pub code: String,
     /// A summary that is the same for all problems of this type.
     #[schema(example = "Not found")]
     pub title: String,
@@ -178,12 +188,27 @@ impl Problem {
     pub fn new(kind: ProblemType, detail: impl Into<String>) -> Self {
         Self {
             kind: kind.uri(),
+            code: kind.name(),
             title: kind.title().to_owned(),
             status: kind.status().as_u16(),
             detail: detail.into(),
             instance: None,
             needs_code: false,
             busy: false,
+        }
+    }
+
+    /// Returns true if the problem has this cause.
+    pub fn has_code(&self, code: ProblemCode) -> bool {
+        if !self.code.is_empty() {
+            return self.code == code.name();
+        }
+        // Releases up to 0.5.0 send no codes, and their clients recognise the same fixed texts.
+        match code {
+            ProblemCode::MissingFile => self.detail.starts_with(MISSING_FILE),
+            _ => [SignatureError::Missing, SignatureError::Wrong, SignatureError::Stale]
+                .iter()
+                .any(|error| error.code() == Some(code) && self.detail == error.to_string()),
         }
     }
 
@@ -203,5 +228,15 @@ mod tests {
         assert_eq!(problem.kind, "urn:tritontube:problem:range-not-satisfiable");
         assert_eq!(problem.problem_type(), Some(ProblemType::RangeNotSatisfiable));
         assert_eq!(problem.status, 416);
+        assert_eq!(problem.code, "range-not-satisfiable");
+    }
+
+    #[test]
+    fn text_counts_only_without_a_code() {
+        let mut problem = Problem::new(ProblemType::BadRequest, MISSING_FILE);
+        assert!(!problem.has_code(ProblemCode::MissingFile));
+        problem.code.clear();
+        assert!(problem.has_code(ProblemCode::MissingFile));
+        assert!(!problem.has_code(ProblemCode::SignatureWrong));
     }
 }

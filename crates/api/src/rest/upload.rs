@@ -11,7 +11,7 @@ pub mod route {
 }
 
 /// The beginning of the error for a form whose only fault is the missing file. It is the same in all releases, and
-/// `tritonctl` relies on it.
+/// `tritonctl` up to 0.5.0 relies on it.
 pub const MISSING_FILE: &str = "The form has no field `file`";
 
 /// The protocol version.

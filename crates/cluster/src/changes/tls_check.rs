@@ -23,10 +23,7 @@ impl Cluster {
             if !self.inner.caller.has_secret() {
                 return Err(ClusterError::TlsWithoutSecret);
             }
-            self.inner
-                .membership
-                .require(Feature::NodeTls)
-                .map_err(|error| ClusterError::Refused(error.to_string()))?;
+            self.inner.membership.require(Feature::NodeTls)?;
         }
         self.expect_answer(node, node.tls).await?;
         let used = || wanted.iter().filter(|other| other.state != NodeState::Down);

@@ -67,7 +67,8 @@ pub(super) fn answers_during_start(path: &str) -> bool {
 /// Answers the health checks of a service that is starting or stopping. It has no layers, so its 503 is not counted as a
 /// server error.
 pub(super) fn out_of_service() -> Router {
-    let refuse = async || ApiError::new(ProblemType::Unavailable, "The service is starting or stopping.");
+    let refuse =
+        async || ApiError::new(ProblemType::Unavailable, "The service is starting or stopping. Try again in a moment.");
     Router::new().route("/livez", get(livez)).fallback(refuse)
 }
 

@@ -127,7 +127,14 @@ fn may_log_refusal() -> bool {
 async fn answer(id: RequestId, observed: ObservedRequest, mut request: Request, next: Next) -> Response {
     request.extensions_mut().insert(id);
     let path = loggable_path(request.uri().path()).into_owned();
-    let (mut response, cause) = problem_response::finish(next.run(request).await, id).await;
+    // In tests, this checks the routes that the reference lists for a code.
+    let is_checked = cfg!(debug_assertions) && request.method() != http::Method::HEAD;
+    let route = is_checked.then(|| format!("{} {}", request.method(), route_name(request.extensions().get())));
+    let response = next.run(request).await;
+    if let Some(route) = route {
+        assert!(problem_response::has_listed_code(&response, &route), "add {route} to its ProblemCode: {response:?}");
+    }
+    let (mut response, cause) = problem_response::finish(response, id).await;
     let status = response.status().as_u16();
     match cause {
         Some(cause) if status == 500 => tracing::error!(status, path, cause, "request failed"),

@@ -92,7 +92,7 @@ impl SignatureCheck {
 
 impl From<SignatureError> for ApiError {
     fn from(error: SignatureError) -> Self {
-        Self::new(ProblemType::Unauthorized, error.to_string())
+        Self::new(ProblemType::Unauthorized, error.to_string()).with_code(error.code())
     }
 }
 

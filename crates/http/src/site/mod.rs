@@ -27,7 +27,7 @@ use axum::{
 };
 use http::{HeaderMap, Method, Uri, header::ORIGIN};
 use triton_api::{
-    ProblemType,
+    ProblemCode, ProblemType,
     rest::{lti, statistics, video},
     secret::ClusterSecret,
 };
@@ -174,7 +174,7 @@ impl SiteGuard {
                  --public-url {origin} (or set TRITON_PUBLIC_URL)."
             );
         }
-        Err(ApiError::new(ProblemType::Forbidden, detail))
+        Err(ApiError::new(ProblemType::Forbidden, detail).with_code(ProblemCode::CrossSiteRequest))
     }
 }
 

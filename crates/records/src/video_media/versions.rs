@@ -7,7 +7,9 @@
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
-use triton_api::{Generation, ProblemType, Refusal, VideoId, rest::editing::TimeRange, timeline::Timeline};
+use triton_api::{
+    Generation, ProblemCode, ProblemType, Refusal, VideoId, rest::editing::TimeRange, timeline::Timeline,
+};
 use triton_captions::{cut_captions, retime_captions, uncut_captions};
 use triton_media_plan::{LiveFormat, Place};
 
@@ -54,6 +56,7 @@ impl Media {
 
     /// The version that a request names, or else the one that plays. Refuses those of other files, and unknown ones.
     pub fn version(&self, generation: Option<Generation>) -> Result<Version<'_>, Refusal> {
+        let outdated = |refusal: Refusal| refusal.with_code(ProblemCode::OutdatedTimes);
         let playing = self.published.as_ref().map(|published| published.generation);
         let Some(generation) = generation.filter(|named| Some(*named) != playing) else {
             return Ok(self.playing_version());
@@ -62,12 +65,12 @@ impl Media {
             return Ok(Version { media: self, cuts: WHOLE, live: None });
         }
         if generation == BroadcastRecord::GENERATION && self.broadcast.is_some() {
-            require(self.file_id() == self.id, OTHER_FILE)?;
+            require(self.file_id() == self.id, OTHER_FILE).map_err(outdated)?;
             return Ok(Version { media: self, cuts: WHOLE, live: self.broadcast.as_ref() });
         }
         let former = self.former_versions.iter().find(|former| former.generation == generation);
-        let former = former.ok_or_else(|| Refusal::new(ProblemType::Conflict, UNKNOWN))?;
-        require(former.file == self.file_id(), OTHER_FILE)?;
+        let former = former.ok_or_else(|| outdated(Refusal::new(ProblemType::Conflict, UNKNOWN)))?;
+        require(former.file == self.file_id(), OTHER_FILE).map_err(outdated)?;
         Ok(Version { media: self, cuts: Timeline(&former.keep), live: None })
     }
 

@@ -1,5 +1,6 @@
-//! Generates the reference of flags and metrics. The pages are committed and never edited by hand.
+//! Generates the reference of errors, flags and metrics. The pages are committed and never edited by hand.
 
+mod errors_page;
 mod flags_page;
 mod metrics_page;
 #[cfg(test)]
@@ -19,8 +20,12 @@ pub(crate) fn write() -> anyhow::Result<()> {
     Ok(())
 }
 
-fn pages() -> anyhow::Result<[(&'static str, String); 2]> {
-    Ok([("docs/reference/flags.md", flags_page::text()?), ("docs/reference/metrics.md", metrics_page::text()?)])
+fn pages() -> anyhow::Result<[(&'static str, String); 3]> {
+    Ok([
+        ("docs/reference/errors.md", errors_page::text()?),
+        ("docs/reference/flags.md", flags_page::text()?),
+        ("docs/reference/metrics.md", metrics_page::text()?),
+    ])
 }
 
 /// Formats names as code, with commas between them.

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
 use triton_accounts::may_upload_into;
-use triton_api::{CollectionId, ProblemType, UserId, VideoId, rest::feature::Feature};
+use triton_api::{CollectionId, ProblemCode, ProblemType, UserId, VideoId, rest::feature::Feature};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::Change,
@@ -64,7 +64,7 @@ pub(super) async fn check(
     }
     if space_left(app, owner, own).await? == Some(0) {
         let detail = "The owner's space is full. Delete videos permanently, or ask an administrator for more.";
-        return Err(ApiError::new(ProblemType::InsufficientStorage, detail));
+        return Err(ApiError::new(ProblemType::InsufficientStorage, detail).with_code(ProblemCode::OverQuota));
     }
     Ok(())
 }
@@ -96,7 +96,7 @@ pub(super) async fn wait_for_turn(app: &Ingest, id: VideoId) -> Result<(), ApiEr
             Some(_) if started.elapsed() > LAST_WRITES => {
                 let detail =
                     "Somebody is already sending to this stream. Stop the other sender, or use another stream.";
-                return Err(ApiError::new(ProblemType::Conflict, detail));
+                return Err(ApiError::new(ProblemType::Conflict, detail).with_code(ProblemCode::StreamInUse));
             }
             _ => last = Some((slices, Instant::now())),
         }

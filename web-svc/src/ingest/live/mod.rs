@@ -28,7 +28,7 @@ use std::{
 
 use bytes::Bytes;
 use tokio::sync::Notify;
-use triton_api::{BlobKey, ProblemType, VideoId, rest::feature::Feature};
+use triton_api::{BlobKey, ProblemCode, ProblemType, VideoId, rest::feature::Feature};
 use triton_http::ApiError;
 use triton_records::{BroadcastEvent, Event, VideoRecord};
 use triton_ring::RingError;
@@ -123,7 +123,7 @@ impl Live {
             return Ok(());
         }
         let detail = format!("The server is at its limit of {max} broadcasts at once. Ask an administrator.");
-        Err(ApiError::new(ProblemType::TooManyRequests, detail))
+        Err(ApiError::new(ProblemType::TooManyRequests, detail).with_code(ProblemCode::TooManyBroadcasts))
     }
 }
 

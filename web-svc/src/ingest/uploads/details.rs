@@ -128,9 +128,9 @@ impl Details {
             Some(home) if may_upload_into(caller, &home) => Ok(entries::check_room(app, &home, 1).await??),
             Some(home) if may_collection(caller, Action::Watch, &home, app.now()) => {
                 let detail = "Only the owner of the collection, its editors and administrators may upload into it.";
-                Err(UploadError::Refused(ProblemType::Forbidden, detail.to_owned()))
+                Err(Refusal::new(ProblemType::Forbidden, detail).into())
             }
-            _ => Err(UploadError::Refused(ProblemType::NotFound, format!("There is no collection {id}."))),
+            _ => Err(Refusal::new(ProblemType::NotFound, format!("There is no collection {id}.")).into()),
         }
     }
 

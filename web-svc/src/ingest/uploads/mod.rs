@@ -89,8 +89,8 @@ pub enum UploadError {
     #[error(transparent)]
     Tags(#[from] TagError),
     /// Another detail is not allowed, such as the collection.
-    #[error("{1}")]
-    Refused(ProblemType, String),
+    #[error(transparent)]
+    Refused(#[from] Refusal),
     /// The probe refused the file or failed.
     #[error(transparent)]
     Probe(#[from] PipelineError),
@@ -111,12 +111,6 @@ pub enum UploadError {
     Store(#[from] StoreError),
 }
 
-impl From<Refusal> for UploadError {
-    fn from(refusal: Refusal) -> Self {
-        Self::Refused(refusal.kind, refusal.reason)
-    }
-}
-
 impl From<UploadError> for ApiError {
     fn from(error: UploadError) -> Self {
         let detail = error.to_string();
@@ -128,10 +122,10 @@ impl From<UploadError> for ApiError {
             UploadError::Cancelled => Self::new(ProblemType::Conflict, detail),
             UploadError::SenderIdle { .. } => Self::new(ProblemType::Timeout, detail),
             UploadError::TooLarge { .. } => Self::new(ProblemType::TooLarge, detail),
-            UploadError::OverQuota { .. } => Self::new(ProblemType::InsufficientStorage, detail),
+            UploadError::OverQuota { bytes_left } => over_quota(bytes_left).into(),
             UploadError::OlderService(cause) => cause.into(),
             UploadError::Title(_) | UploadError::Tags(_) => Self::new(ProblemType::Unprocessable, detail),
-            UploadError::Refused(kind, _) => Self::new(kind, detail),
+            UploadError::Refused(refusal) => refusal.into(),
             UploadError::Probe(PipelineError::Source(_)) => Self::new(ProblemType::NotAVideo, detail),
             UploadError::Probe(cause) => {
                 let detail = "The file could not be checked right now. Upload it again in a while.";

@@ -38,10 +38,7 @@ use crate::{
 pub(crate) async fn check(app: &Ingest, caller: &Identity, id: VideoId) -> Result<Stored<VideoRecord>, UploadError> {
     app.membership.require(Feature::EditedVideos)?;
     let Some(video) = Permit::managed_video(app, caller, id).await? else {
-        return Err(UploadError::Refused(
-            ProblemType::NotFound,
-            format!("There is no video {id} that you may change."),
-        ));
+        return Err(Refusal::new(ProblemType::NotFound, format!("There is no video {id} that you may change.")).into());
     };
     video.value.check_replaceable()?;
     Ok(video)

@@ -3,7 +3,7 @@
 use tracing::Instrument as _;
 use triton_accounts::Identity;
 use triton_api::{
-    VideoId,
+    ProblemCode, ProblemType, Refusal, VideoId,
     rest::{
         upload::MISSING_FILE,
         video::{DESCRIPTION_CHARS_MAX, UploadQuery},
@@ -111,7 +111,10 @@ async fn read_form(
             }
         }
     }
-    let missing = || UploadError::Form(format!("{MISSING_FILE}. With curl: -F file=@clip.mp4"));
+    let missing = || {
+        Refusal::new(ProblemType::BadRequest, format!("{MISSING_FILE}. With curl: -F file=@clip.mp4"))
+            .with_code(ProblemCode::MissingFile)
+    };
     let received = received.ok_or_else(missing)?;
     details.complete(app, caller).await?;
     Ok((received, details))

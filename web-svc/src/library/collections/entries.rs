@@ -8,7 +8,7 @@ use std::collections::HashSet;
 use jiff::Timestamp;
 use triton_accounts::{Identity, is_in_charge_of, list_viewer};
 use triton_api::{
-    CollectionId, ProblemType, Refusal, UserId, VideoId,
+    CollectionId, ProblemCode, ProblemType, Refusal, UserId, VideoId,
     rest::collection::{COLLECTION_VIDEOS_MAX, PINS_MAX},
 };
 use triton_http::ApiError;
@@ -130,7 +130,11 @@ pub(crate) async fn set_pins(
         pinned.retain(|id| is_kept(*id));
         pinned.extend(added.filter(|id| !pinned.contains(id)));
         let detail = format!("You can pin at most {PINS_MAX} collections. Unpin one first.");
-        if pinned.len() > PINS_MAX { Err(ApiError::new(ProblemType::Conflict, detail)) } else { Ok(()) }
+        if pinned.len() > PINS_MAX {
+            Err(ApiError::new(ProblemType::Conflict, detail).with_code(ProblemCode::TooManyPins))
+        } else {
+            Ok(())
+        }
     })
     .await
 }
@@ -146,7 +150,11 @@ pub(crate) async fn set_notices_read(app: &Library, person: UserId, until: Times
 
 fn check_count(videos: usize) -> Result<(), Refusal> {
     let detail = format!("A collection has room for {COLLECTION_VIDEOS_MAX} videos. Use another one.");
-    if videos > COLLECTION_VIDEOS_MAX { Err(Refusal::new(ProblemType::Conflict, detail)) } else { Ok(()) }
+    if videos > COLLECTION_VIDEOS_MAX {
+        Err(Refusal::new(ProblemType::Conflict, detail).with_code(ProblemCode::CollectionFull))
+    } else {
+        Ok(())
+    }
 }
 
 async fn change(

@@ -16,7 +16,7 @@ use triton_accounts::{
     may, may_collection,
 };
 use triton_api::{
-    CollectionId, LinkId, ProblemType, StreamId,
+    CollectionId, LinkId, ProblemCode, ProblemType, StreamId,
     rest::{
         account::NAME_CHARS_MAX,
         activity::ActivityKind,
@@ -245,7 +245,7 @@ pub(crate) async fn open_video(app: &Library, token: &str) -> Result<(VideoRecor
     if finished.former_audience.take().is_some() && plays(app, &finished, &link).await? {
         let detail =
             "This video is being edited. Your link will show it when the new version is ready. Try again later.";
-        return Err(ApiError::not_found(detail));
+        return Err(ApiError::not_found(detail).with_code(ProblemCode::VideoBeingEdited));
     }
     Err(no_link())
 }
@@ -302,5 +302,5 @@ pub(crate) async fn check_password(
     let unauthorized = |detail: &str| ApiError::new(ProblemType::Unauthorized, detail);
     let password = password.ok_or_else(|| unauthorized("This link needs a password."))?;
     let is_right = app.accounts.check_link_password(link.id, client, password, hash).await?;
-    if is_right { Ok(()) } else { Err(unauthorized("The password is wrong.")) }
+    if is_right { Ok(()) } else { Err(unauthorized("The password is wrong.").with_code(ProblemCode::WrongPassword)) }
 }

@@ -13,7 +13,7 @@ pub(crate) mod transcription;
 pub mod watch_positions;
 
 use bytes::Bytes;
-use triton_api::{ProblemType, Refusal, VideoId};
+use triton_api::{ProblemCode, ProblemType, Refusal, VideoId};
 use triton_http::ApiError;
 use triton_metadata::store::Stored;
 use triton_records::{BlobSet, VideoRecord};
@@ -48,7 +48,7 @@ pub(crate) fn over_quota(bytes_left: u64) -> Refusal {
         "The file does not fit into the owner's space, which has {bytes_left} bytes left. Deleted videos count until they \
          are removed permanently. An administrator can give more."
     );
-    Refusal::new(ProblemType::InsufficientStorage, reason)
+    Refusal::new(ProblemType::InsufficientStorage, reason).with_code(ProblemCode::OverQuota)
 }
 
 /// Stores captions, slides, a poster or a note before a record refers to it. After a crash, the search for orphans finds the blob.

@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use jiff::SignedDuration;
 use triton_accounts::{Action, Identity, mail::Letter, may_find, records::UserRecord};
 use triton_api::{
-    CollectionId, LinkId, ProblemType, UserId, VideoId,
+    CollectionId, LinkId, ProblemCode, ProblemType, UserId, VideoId,
     rest::{feature::Feature, mail::Reminded},
 };
 use triton_http::ApiError;
@@ -159,7 +159,9 @@ async fn with_time_of_reminder(
     if let Some(wait) = wait.filter(SignedDuration::is_positive) {
         let detail = format!("This {subject} has sent a reminder within the last 24 hours. Try again tomorrow.");
         let seconds = u32::try_from(wait.as_secs()).unwrap_or(u32::MAX);
-        return Err(ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(seconds));
+        return Err(ApiError::new(ProblemType::TooManyRequests, detail)
+            .with_code(ProblemCode::RemindedRecently)
+            .with_retry_after_seconds(seconds));
     }
     Ok(Change::new().put_collection(&app.store, &*app.journal, &before, &mut collection).await?)
 }

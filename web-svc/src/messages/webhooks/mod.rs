@@ -9,7 +9,7 @@ pub(crate) mod sender;
 use serde::{Deserialize, Serialize, de::IgnoredAny};
 use serde_json::json;
 use triton_api::{
-    ProblemType, UnknownFields, WebhookId,
+    ProblemCode, ProblemType, UnknownFields, WebhookId,
     rest::{
         feature::Feature,
         webhook::{DELIVERIES_MAX, Delivery, EVENT_TYPES, NewWebhook, WEBHOOK_URL_BYTES_MAX, WEBHOOKS_MAX, Webhook},
@@ -87,7 +87,10 @@ async fn attempt(
 async fn create(app: &Messages, new: &NewWebhook) -> Result<Subscription, ApiError> {
     let (url, events) = (checked_url(&new.url)?, checked_events(&new.events)?);
     app.membership.require(Feature::Outbox)?;
-    app.webhooks.check(&url).await.map_err(|refusal| invalid(refusal.to_string()))?;
+    app.webhooks
+        .check(&url)
+        .await
+        .map_err(|refusal| invalid(refusal.to_string()).with_code(ProblemCode::PrivateAddress))?;
     let webhook = Subscription {
         id: WebhookId::generate(),
         url,

@@ -119,10 +119,10 @@ impl From<ImportError> for ApiError {
                 ProblemType::Unprocessable
             }
             ImportError::TooLarge { .. } => ProblemType::TooLarge,
+            ImportError::OlderService(cause) => return cause.into(),
             ImportError::Differs { .. }
             | ImportError::PersonExists
             | ImportError::YearEnding
-            | ImportError::OlderService(_)
             | ImportError::ConcurrentChange { .. }
             | ImportError::ImportRunning => ProblemType::Conflict,
             ImportError::Interrupted { .. } => {

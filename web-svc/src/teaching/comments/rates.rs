@@ -9,7 +9,7 @@ use std::{
 };
 
 use moka::future::Cache;
-use triton_api::{ProblemType, UserId};
+use triton_api::{ProblemCode, ProblemType, UserId};
 use triton_http::ApiError;
 
 const WINDOW_SECONDS: u32 = 60;
@@ -36,6 +36,8 @@ impl CommentRates {
             return Ok(());
         }
         let detail = format!("You can write {max} comments in a minute. Wait a moment, and send it again.");
-        Err(ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(WINDOW_SECONDS))
+        Err(ApiError::new(ProblemType::TooManyRequests, detail)
+            .with_code(ProblemCode::TooManyComments)
+            .with_retry_after_seconds(WINDOW_SECONDS))
     }
 }

@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use serde_json::json;
 use triton_accounts::{Identity, NotedChange};
 use triton_api::{
-    CommentId, Generation, ProblemType, UserId,
+    CommentId, Generation, ProblemCode, ProblemType, UserId,
     rest::{
         account::Scope,
         comment::{COMMENT_CHARS_MAX, Comment, CommentPatch, DiscussionPatch, MOMENT_MS_MAX, NewComment},
@@ -311,7 +311,8 @@ async fn require_open(visit: &Visit<'_>, discussion: &Discussion) -> Result<(), 
             .refusal("Comments are off here. The owner of the video or the collection can allow them."));
     }
     if !discussion.is_managed() && visit.is_closed(discussion).await? {
-        return Err(ApiError::new(ProblemType::Conflict, "The discussion is closed. You can still read it."));
+        return Err(ApiError::new(ProblemType::Conflict, "The discussion is closed. You can still read it.")
+            .with_code(ProblemCode::DiscussionClosed));
     }
     Ok(())
 }

@@ -9,7 +9,7 @@ use std::{future::Future, pin::pin, time::Duration};
 use futures_util::{StreamExt, stream};
 use jiff::Timestamp;
 use tokio::time::{Instant, timeout_at};
-use triton_api::{ProblemType, Refusal, VideoId};
+use triton_api::{ProblemCode, ProblemType, Refusal, VideoId};
 use triton_metadata::{
     journal::{Change, Expect, Journal, JournalError, Revision},
     store::{Store, Stored},
@@ -71,7 +71,8 @@ fn check_state(stored: Stored<UploadRecord>, now: Timestamp) -> Result<Stored<Up
     match (record.state, &record.reason) {
         (UploadState::Ended, Some(reason)) => {
             let kind = record.refusal.unwrap_or(ProblemType::NotAVideo);
-            Err(TusError::Refused(Refusal { kind, reason: reason.clone() }))
+            let code = record.refusal_code.as_deref().and_then(ProblemCode::named);
+            Err(TusError::Refused(Refusal { kind, reason: reason.clone(), code }))
         }
         (UploadState::Ended, None) => Err(TusError::Gone),
         (UploadState::Open, _) if record.has_expired(now) => Err(TusError::Gone),

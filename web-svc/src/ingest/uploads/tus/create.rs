@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use triton_accounts::{Identity, links::token_hash};
 use triton_api::{
-    ProblemType, UnknownFields, UserId, VideoId,
+    ProblemCode, ProblemType, Refusal, UnknownFields, UserId, VideoId,
     rest::{account::NAME_CHARS_MAX, upload::CONCAT_UPLOADS_MAX, video::UploadQuery},
 };
 use triton_http::{ClientAddress, monitoring::trace};
@@ -87,6 +87,7 @@ pub async fn create(app: &Ingest, new: NewUpload) -> Result<UploadRecord, TusErr
         state: UploadState::Open,
         reason: None,
         refusal: None,
+        refusal_code: None,
         len_bytes,
         is_length_deferred: known_bytes.is_none(),
         traceparent: trace::current(),
@@ -144,7 +145,9 @@ async fn commit_hand_in(app: &Ingest, link: &OpenLink, len_bytes: u64, change: C
             let detail = format!(
                 "The file does not fit: this link has room for {bytes_left} more bytes. Ask the person who sent it."
             );
-            return Err(UploadError::Refused(ProblemType::InsufficientStorage, detail));
+            return Err(Refusal::new(ProblemType::InsufficientStorage, detail)
+                .with_code(ProblemCode::OverQuota)
+                .into());
         }
         Ok(((), Some(change)))
     })

@@ -73,6 +73,7 @@ async fn build_change(
     }
     record.expires_at = if refusal.is_some() { now + REASON_TTL } else { now };
     record.state = UploadState::Ended;
+    record.refusal_code = refusal.as_ref().and_then(|refusal| refusal.code).map(|code| code.name().to_owned());
     (record.refusal, record.reason) = refusal.map(|refusal| (refusal.kind, refusal.reason)).unzip();
     record.tail = None;
     Ok((change.put(RecordKey::upload(id), Expect::At(revision), &record)?, generation))

@@ -3,7 +3,7 @@
 use http::{HeaderName, HeaderValue};
 use thiserror::Error;
 use triton_api::{
-    ProblemType, Refusal, VideoId,
+    ProblemCode, ProblemType, Refusal, VideoId,
     rest::upload::{CHECKED_CHUNK_BYTES_MAX, header},
 };
 use triton_http::ApiError;
@@ -12,7 +12,7 @@ use triton_metadata::{journal::JournalError, store::StoreError};
 use triton_records::{TitleError, UploadRecord};
 use triton_ring::RingError;
 
-use crate::ingest::uploads::UploadError;
+use crate::{ingest::uploads::UploadError, library::videos::over_quota};
 
 /// The time after which clients should retry when there are too many unfinished uploads, in seconds.
 const RETRY_UNFINISHED_SECONDS: u32 = 60;
@@ -126,16 +126,18 @@ impl TusError {
 
     /// The refusal if the file can never be accepted, or `None` for any other error.
     pub(super) fn refusal(&self) -> Option<Refusal> {
-        let kind = match self {
-            Self::Upload(UploadError::Probe(PipelineError::Source(_))) => ProblemType::NotAVideo,
+        let refusal = |kind| Refusal::new(kind, self.to_string());
+        match self {
+            Self::Upload(UploadError::Probe(PipelineError::Source(_))) => Some(refusal(ProblemType::NotAVideo)),
             // A complete file would be examined again and again.
-            Self::Upload(UploadError::OverQuota { .. }) => ProblemType::InsufficientStorage,
+            Self::Upload(UploadError::OverQuota { bytes_left }) => Some(over_quota(*bytes_left)),
             // The janitor would otherwise accept a file later whose sender was told that it is refused.
-            Self::Upload(UploadError::Refused(kind, _)) => *kind,
-            Self::Upload(UploadError::OlderService(_)) => ProblemType::Conflict,
-            _ => return None,
-        };
-        Some(Refusal { kind, reason: self.to_string() })
+            Self::Upload(UploadError::Refused(refusal)) => Some(refusal.clone()),
+            Self::Upload(UploadError::OlderService(_)) => {
+                Some(refusal(ProblemType::Conflict).with_code(ProblemCode::OlderService))
+            }
+            _ => None,
+        }
     }
 
     /// Returns true if a new upload is deleted when its creation fails with this error.
@@ -243,7 +245,7 @@ impl From<TusError> for ApiError {
             TusError::Header(_) | TusError::Length { .. } => Self::bad_request(detail),
             TusError::NotFound => Self::not_found(detail),
             TusError::Gone => Self::new(ProblemType::Gone, detail),
-            TusError::Refused(refusal) => Self::new(refusal.kind, detail),
+            TusError::Refused(refusal) => refusal.into(),
             TusError::Offset { ours, .. } => Self::new(ProblemType::Conflict, detail)
                 .with_header(HeaderName::from_static(header::UPLOAD_OFFSET), HeaderValue::from(ours)),
             TusError::Superseded | TusError::OtherContent | TusError::Piece { .. } | TusError::Finished => {

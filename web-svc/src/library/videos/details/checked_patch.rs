@@ -3,7 +3,7 @@
 use jiff::{Timestamp, tz::TimeZone};
 use triton_accounts::{AuditDetail, Identity, NotedChange};
 use triton_api::{
-    Generation, ProblemType, Refusal, UserId,
+    Generation, ProblemCode, ProblemType, Refusal, UserId,
     rest::{feature::Feature, video::VideoPatch},
 };
 use triton_http::ApiError;
@@ -149,7 +149,7 @@ async fn new_owner(app: &Library, caller: &Identity, name: &str, videos: &[Video
     }
     if app.accounts.quota_left_for_upload(owner, None).await?.is_some_and(|left_bytes| bytes > left_bytes) {
         let detail = format!("The videos do not fit into the space of {name}. An administrator can give them more.");
-        return Err(ApiError::new(ProblemType::InsufficientStorage, detail));
+        return Err(ApiError::new(ProblemType::InsufficientStorage, detail).with_code(ProblemCode::OverQuota));
     }
     Ok(owner)
 }

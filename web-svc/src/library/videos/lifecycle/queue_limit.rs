@@ -1,7 +1,7 @@
 //! Limits the work that one person can queue.
 
 use triton_accounts::Identity;
-use triton_api::ProblemType;
+use triton_api::{ProblemCode, ProblemType};
 use triton_http::ApiError;
 
 use crate::library::Library;
@@ -21,5 +21,7 @@ pub(crate) async fn check_queue(app: &Library, caller: &Identity) -> Result<(), 
         "Your videos that are still being processed have {queued} minutes together, and the limit is {max} minutes. Wait \
          until some of them are ready, or ask an administrator."
     );
-    Err(ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(QUEUE_RETRY_SECONDS))
+    Err(ApiError::new(ProblemType::TooManyRequests, detail)
+        .with_code(ProblemCode::QueueFull)
+        .with_retry_after_seconds(QUEUE_RETRY_SECONDS))
 }

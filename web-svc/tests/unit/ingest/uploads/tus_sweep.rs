@@ -21,6 +21,7 @@ fn upload(kind: UploadKind, state: UploadState, offset_bytes: u64, left_s: i64) 
         state,
         reason: None,
         refusal: None,
+        refusal_code: None,
         hand_in_link: None,
         hand_in_token_hash: None,
         len_bytes: 10,
