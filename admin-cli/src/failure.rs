@@ -5,7 +5,7 @@ use std::{
     process::ExitCode,
 };
 
-use triton_api::{Problem, ProblemType};
+use triton_api::{Problem, ProblemCode, ProblemType};
 use triton_client::ClientError;
 
 #[derive(Debug, PartialEq, Eq)]
@@ -88,16 +88,17 @@ fn is_not_found(problem: &Problem) -> bool {
 /// The server's message, followed by advice.
 fn with_advice(problem: &Problem) -> String {
     let advice = match problem.problem_type() {
+        _ if problem.has_code(ProblemCode::OlderService) => "`tritonctl cluster status` names the older processes.",
+        // Signing in would not help.
+        _ if problem.has_code(ProblemCode::SignatureExpired) => {
+            "Set the clock of this computer, or that of the server."
+        }
         Some(ProblemType::Unauthorized) => {
             "Sign in with `tritonctl login NAME`, remove an expired sign-in with `tritonctl logout`, or set \
              TRITON_CLUSTER_SECRET_FILE to a file with the cluster's secret."
         }
         Some(ProblemType::PreconditionFailed | ProblemType::StaleEpoch) => {
             "Run `tritonctl rebalance plan` again and apply the new plan."
-        }
-        // Most of these have advice of their own, which is more exact.
-        Some(ProblemType::Unavailable | ProblemType::Timeout) if !problem.detail.contains(". ") => {
-            "Try again in a moment."
         }
         Some(ProblemType::Internal | ProblemType::Corrupt) => {
             let id = problem.instance.as_deref().unwrap_or("the request id");

@@ -1,14 +1,14 @@
 //! Tells a storage node with another cluster secret from one that does not answer.
 
 use http::StatusCode;
-use triton_api::{ProblemType, rest::storage::route::BLOB_PREFIX, secret::SignatureError};
+use triton_api::{ProblemCode, ProblemType, rest::storage::route::BLOB_PREFIX};
 
 use crate::{ClientError, node::node_tls};
 
 impl ClientError {
     /// Returns true if a storage node has refused a valid signature, because the two clocks differ too much.
     pub fn is_wrong_clock(&self) -> bool {
-        matches!(self, Self::Problem(problem) if problem.detail == SignatureError::Stale.to_string())
+        matches!(self, Self::Problem(problem) if problem.has_code(ProblemCode::SignatureExpired))
     }
 
     /// Returns true if a call to a storage node failed because the cluster secrets differ, or one side has none.
@@ -18,8 +18,7 @@ impl ClientError {
         match self {
             Self::Problem(problem) => match problem.problem_type() {
                 Some(ProblemType::Unauthorized) => {
-                    let reasons = [SignatureError::Wrong, SignatureError::Missing];
-                    reasons.iter().any(|reason| problem.detail == reason.to_string())
+                    problem.has_code(ProblemCode::SignatureWrong) || problem.has_code(ProblemCode::SignatureMissing)
                 }
                 // A node on a loopback address answers to a host name only if the signature is valid.
                 Some(ProblemType::Misdirected) => true,

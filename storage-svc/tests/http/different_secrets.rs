@@ -74,7 +74,13 @@ fn refusals_of_release_0_4_are_a_wrong_secret() {
         "the request is not signed with the cluster secret",
         "the request's signature is wrong: is TRITON_CLUSTER_SECRET the same on both sides?",
     ] {
-        assert!(ClientError::Problem(Box::new(Problem::new(ProblemType::Unauthorized, detail))).is_wrong_secret());
+        assert!(
+            ClientError::Problem(Box::new(Problem {
+                code: String::new(),
+                ..Problem::new(ProblemType::Unauthorized, detail)
+            }))
+            .is_wrong_secret()
+        );
     }
 }
 

@@ -12,9 +12,18 @@ fn failure(kind: ProblemType) -> Failure {
 fn problem_becomes_exit_code_and_advice() {
     assert_eq!(failure(ProblemType::NotFound), Failure::NotFound("It is so.".to_owned()));
     assert_eq!(failure(ProblemType::Infeasible), Failure::Failed("It is so.".to_owned()));
-    assert_eq!(failure(ProblemType::Unavailable), Failure::Failed("It is so. Try again in a moment.".to_owned()));
     let refused = failure(ProblemType::Unauthorized);
     assert!(matches!(&refused, Failure::Failed(text) if text.contains("`tritonctl logout`")), "{refused:?}");
     let gone = Failure::from(ClientError::Timeout { url: "http://h".to_owned() });
     assert_eq!(gone.code(), 4);
+}
+
+#[test]
+fn code_decides_the_advice() {
+    let code = "signature-expired".to_owned();
+    let refused = Failure::from(ClientError::Problem(Box::new(Problem {
+        code,
+        ..Problem::new(ProblemType::Unauthorized, "No")
+    })));
+    assert_eq!(refused, Failure::Failed("No. Set the clock of this computer, or that of the server.".to_owned()));
 }

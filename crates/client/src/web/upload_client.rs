@@ -11,10 +11,10 @@ use reqwest::{
 };
 use serde_json::json;
 use triton_api::{
-    CollectionId, Page, VideoId,
+    CollectionId, Page, ProblemCode, VideoId,
     rest::{
         editing, library,
-        upload::{MISSING_FILE, OFFSET_OCTET_STREAM, TUS_VERSION, header, route},
+        upload::{OFFSET_OCTET_STREAM, TUS_VERSION, header, route},
         video::{self, Video, Visibility},
     },
 };
@@ -128,7 +128,7 @@ impl WebClient {
         // A form needs at least one field.
         let (url, request) = self.form_request(target, "description", Part::text(""));
         match self.caller.send(&url, request.timeout(ANSWER_TIMEOUT)).await {
-            Err(ClientError::Problem(problem)) if problem.detail.starts_with(MISSING_FILE) => Ok(()),
+            Err(ClientError::Problem(problem)) if problem.has_code(ProblemCode::MissingFile) => Ok(()),
             answer => answer.map(drop),
         }
     }
