@@ -227,9 +227,21 @@ async function requestOnce(url: string | Request, init: RequestInit, timeout_ms:
     void connection.check();
     throw noAnswer();
   }
+  explainBrokenBody(response);
   if (GATEWAY_STATUSES.includes(response.status)) void connection.check();
   if (response.status === 401) onSignedOut();
   if (response.ok) return response;
   const body = await response.text();
   throw new RequestFailed(parseProblem(response.status, response.headers.get('content-type'), body));
+}
+
+/** Browsers report a body that breaks off as a `TypeError`, which would look like a defect of this page. */
+function explainBrokenBody(response: Response): void {
+  const fail = (error: unknown): never => {
+    throw error instanceof TypeError || (error instanceof DOMException && error.name === 'TimeoutError') ? noAnswer() : error;
+  };
+  for (const method of ['json', 'text', 'blob', 'arrayBuffer'] as const) {
+    const read: () => Promise<unknown> = response[method].bind(response);
+    Object.assign(response, { [method]: () => read().catch(fail) });
+  }
 }

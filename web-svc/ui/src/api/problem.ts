@@ -2,13 +2,14 @@
 
 import { language } from '../lib/language.svelte';
 import { m } from '../paraglide/messages';
+import { CODE_TEXTS } from './problem-codes';
 import type { components } from './schema';
 import type { Video } from './video';
 
 type ServerProblem = components['schemas']['Problem'];
 
-/** A proxy's response has no `detail`. `instance` is the request id, worth quoting to whoever runs the server. */
-export type Problem = Omit<ServerProblem, 'detail'> & Partial<Pick<ServerProblem, 'detail'>>;
+/** A proxy's response has no `code` and no `detail`. `instance` is the request id, worth quoting to whoever runs the server. */
+export type Problem = Omit<ServerProblem, 'code' | 'detail'> & Partial<Pick<ServerProblem, 'code' | 'detail'>>;
 
 /** A request that did not succeed. `status` 0 means that no answer came at all. */
 export class RequestFailed extends Error {
@@ -42,6 +43,7 @@ export function parseProblem(status: number, contentType: string | null, body: s
     };
     return {
       type: field('type') ?? fallback.type,
+      code: field('code'),
       title: field('title') ?? fallback.title,
       status,
       detail: field('detail'),
@@ -67,12 +69,6 @@ export function noAnswer(): RequestFailed {
   });
 }
 
-/** Returns true if an answer broke off while the caller read its body. Each browser has its own text for that. */
-export function isBrokenAnswer(error: unknown): boolean {
-  if (error instanceof DOMException) return error.name === 'TimeoutError';
-  return error instanceof TypeError && /failed to fetch$|network ?error|load failed|(input|body) stream/i.test(error.message);
-}
-
 /** The server writes English texts. In other languages, the page has its own, which are less detailed. */
 export function readsServerTexts(): boolean {
   return language.current === 'en';
@@ -91,6 +87,10 @@ export function statusOf(error: unknown): number | null {
   return error instanceof RequestFailed ? error.problem.status : null;
 }
 
+export function hasCode(error: unknown, code: string | undefined): boolean {
+  return error instanceof RequestFailed && error.problem.code === code;
+}
+
 export function isGone(error: unknown): boolean {
   return [404, 410].includes(statusOf(error) ?? 0);
 }
@@ -106,18 +106,15 @@ export function isConflict(error: unknown): boolean {
 
 export function explain(error: unknown): Explanation {
   if (error instanceof RequestFailed) {
-    const { type, title, detail, status, instance } = error.problem;
-    // The server signs nobody in without TLS. Requests from other websites get the same status with another text.
-    if (status === 403 && detail?.startsWith('Open https://')) {
-      return { what: m.account_needs_tls(), why: null, todo: m.account_needs_tls_hint(), reference: null };
-    }
+    const { type, code = '', title, detail, status, instance } = error.problem;
+    const texts = CODE_TEXTS.get(code);
+    if (texts) return { what: texts.what(), why: texts.showsDetail && readsServerTexts() ? (detail ?? null) : null, todo: texts.todo(), reference: null };
     // Without an answer, the texts come from the page.
     const isReadable = status === 0 || readsServerTexts();
     const what = isReadable ? title : titleOf(status, type);
     const why = isReadable && detail && detail !== title ? detail : null;
     return { what, why, todo: adviceFor(status, type), reference: instance ?? null };
   }
-  if (isBrokenAnswer(error)) return explain(noAnswer());
   const why = error instanceof Error ? error.message : String(error);
   return { what: m.errors_page(), why, todo: m.errors_do_reload_page(), reference: null };
 }

@@ -16,8 +16,10 @@ export async function revalidating(prepared: Request): Promise<Response> {
     const response = await request(prepared, { signal: prepared.signal });
     const tag = response.headers.get('etag');
     if (!last && lastAnswers.size >= ADDRESSES_MAX) lastAnswers.clear();
-    if (tag) lastAnswers.set(prepared.url, { tag, body: await response.clone().text() });
-    return response;
+    if (!tag) return response;
+    const body = await response.text();
+    lastAnswers.set(prepared.url, { tag, body });
+    return new Response(body);
   } catch (error) {
     if (last && error instanceof RequestFailed && error.problem.status === 304) return new Response(last.body);
     throw error;

@@ -78,8 +78,8 @@ it('a refused change of the password names the reason: a wrong current password,
 });
 
 describe('a refused sign-in', () => {
-  const told = (status: number, detail?: string, explainError = explainSignIn) =>
-    explainError(new RequestFailed({ type: 'about:blank', title: 'x', status, detail }));
+  const told = (status: number, detail?: string, explainError = explainSignIn, code?: string) =>
+    explainError(new RequestFailed({ type: 'about:blank', title: 'x', status, detail, code }));
 
   it('says whether the password or the number of tries is the reason', () => {
     expect(told(401).what).toBe('Wrong user name or password');
@@ -89,7 +89,7 @@ describe('a refused sign-in', () => {
 
   it('asks for a secure address only if there is one', () => {
     for (const explainError of [explainSignIn, explainJoining, explain]) {
-      expect(told(403, 'Open https://videos.example.com to sign in.', explainError).what).toContain('without encryption');
+      expect(told(403, 'Any text.', explainError, 'tls-required').what).toContain('without encryption');
     }
     expect(told(403, 'Pages of other websites may not change anything here.').why).toContain('other websites');
   });

@@ -54,12 +54,6 @@ it('no answer at all sends people to their connection', () => {
   expect(explain(noAnswer()).todo).toBe('Check your connection.');
 });
 
-it('an answer that breaks off is no error of the page', () => {
-  for (const error of [new DOMException('signal timed out', 'TimeoutError'), new TypeError('network error')]) {
-    expect(explain(error).what).toBe('The server did not answer');
-  }
-});
-
 it('an error of the page itself is not blamed on the server', () => {
   expect(explain(new TypeError('x is undefined')).what).toContain('this page');
 });

@@ -151,14 +151,6 @@ export function foldedName(name: string): string {
   return name.trim().toLowerCase().normalize('NFC').replaceAll('i\u0307', 'i');
 }
 
-/** For changes that would leave nobody who can manage people. */
-export function explainUserChange(error: unknown): Explanation {
-  if (error instanceof RequestFailed && error.problem.status === 409) {
-    return { what: m.people_only_admin(), why: null, todo: m.people_only_admin_hint(), reference: null };
-  }
-  return explain(error);
-}
-
 const RIGHTS = { disabled: 0, viewer: 0, creator: 1, admin: 2 };
 
 /** Returns a warning if a lower role or a disabled account would end guest links permanently, and null otherwise. */

@@ -40,9 +40,6 @@ export function isEnded(error: unknown): boolean {
 }
 
 export function explainJoining(error: unknown): Explanation {
-  if (error instanceof RequestFailed && error.problem.status === 409) {
-    return { what: m.account_name_taken(), why: null, todo: m.account_name_taken_hint(), reference: null };
-  }
   if (isEnded(error)) {
     return { what: m.account_invitation_ended(), why: null, todo: m.account_invitation_ended_hint(), reference: null };
   }

@@ -3,7 +3,7 @@
 import { m } from '../../paraglide/messages';
 import { explainPasswordChange } from './accounts';
 import { api, bodyOf } from '../operations';
-import { explain, RequestFailed, type Explanation } from '../problem';
+import { explain, hasCode, RequestFailed, type Explanation } from '../problem';
 import type { components } from '../schema';
 
 export type FactorSecret = components['schemas']['SecondFactorSecret'];
@@ -40,10 +40,7 @@ export function explainCode(error: unknown, explainOther = explain): Explanation
 
 /** For changes that an older service would ignore. */
 export function explainOlderService(error: unknown, explainOther = explain): Explanation {
-  // Other conflicts have the same type.
-  if (error instanceof RequestFailed && error.problem.detail?.includes('Update all services')) {
-    return { ...explain(error), what: m.site_older_service(), todo: m.account_factor_older_hint() };
-  }
+  if (hasCode(error, 'older-service')) return { ...explain(error), todo: m.account_factor_older_hint() };
   return explainOther(error);
 }
 

@@ -1,15 +1,13 @@
 /** The content behind a guest link: unlocked, followed while videos are being processed, and gone when the link ends. */
 
 import { isAborted } from '../../api/client';
-import { explain, RequestFailed, type Explanation } from '../../api/problem';
+import { explain, hasCode, RequestFailed, type Explanation } from '../../api/problem';
 import { isActive, isTranscribing, type Video } from '../../api/video';
 
 /** Guests get no live events, so the page asks again. */
 const POLL_MS = 4_000;
 /** Captions can take hours, and the server checks the link's password for every request. */
 const CAPTIONS_POLL_MS = 15_000;
-/** Programs know the status 404 for a link that waits, so only the text tells it from one that has ended. */
-const WAITING_DETAIL = 'This video is being edited.';
 
 export abstract class GuestLink<Content> {
   content: Content | null = $state.raw(null);
@@ -103,7 +101,8 @@ export abstract class GuestLink<Content> {
     if (status !== 401 && status !== 404) return false;
     this.content = null;
     this.locked = status === 401;
-    this.waits = error instanceof Error && error.message.startsWith(WAITING_DETAIL);
+    // During an upgrade, an older web service may answer, which sends no code.
+    this.waits = hasCode(error, 'video-being-edited') || (this.waits && status === 404 && hasCode(error, undefined));
     this.ended = status === 404 && !this.waits;
     this.#pollLater();
     return true;

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { changeUser, linksWarning, explainUserChange, NAME_CHARS_MAX, type User, type UserPatch } from '../../api/accounts/accounts';
+  import { changeUser, linksWarning, NAME_CHARS_MAX, type User, type UserPatch } from '../../api/accounts/accounts';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
   import { bytesToGigabytes, formatQuota, gigabytesToBytes } from '../../lib/format';
@@ -43,7 +43,7 @@
     event.preventDefault();
     const isSaved = await attempt.run(async () => {
       onChange(await changeUser(person.id, changes()));
-    }, explainUserChange);
+    });
     if (!isSaved) return;
     tell(m.people_saved());
     onDone();

@@ -1,7 +1,7 @@
 <!-- Removes or disables a person, after it has shown what depends on the account. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { changeUser, explainUserChange, removeUser, type User } from '../../api/accounts/accounts';
+  import { changeUser, removeUser, type User } from '../../api/accounts/accounts';
   import { getBelongings, getStaff, handOver, type Belongings } from '../../api/accounts/people';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
@@ -52,7 +52,7 @@
   async function end(action: () => Promise<void>): Promise<void> {
     const pass = async () => void (belongings = await handOver(person.id, { owner: heir?.name, keep_links: keepsLinks }));
     if ((heir || keepsLinks) && !(await attempt.run(pass))) return;
-    if (!(await attempt.run(action, explainUserChange))) return;
+    if (!(await attempt.run(action))) return;
     onEnd();
     onDone();
   }

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { Mail, ShieldCheck, Users } from 'lucide';
   import { onMount, untrack } from 'svelte';
-  import { changeUser, explainUserChange, type Role, type User, type UserPatch } from '../../api/accounts/accounts';
+  import { changeUser, type Role, type User, type UserPatch } from '../../api/accounts/accounts';
   import { listInvitations, withdrawInvitation, type Invitation } from '../../api/accounts/invitations';
   import { getGroups, SELECTED_PEOPLE_MAX } from '../../api/accounts/people';
   import { explain } from '../../api/problem';
@@ -130,7 +130,7 @@
       show(await changeUser(person.id, patch));
       toaster.show(notice, async () => show(await changeUser(person.id, back)));
     } catch (error) {
-      const { what, todo } = explainUserChange(error);
+      const { what, todo } = explain(error);
       toaster.show(`${what}. ${todo}`);
     }
   }

@@ -7,7 +7,6 @@
   import {
     changeUser,
     linksWarning,
-    explainUserChange,
     generatePassword,
     roleName,
     type Role,
@@ -75,7 +74,7 @@
   }
 
   async function save(patch: UserPatch, text: string): Promise<void> {
-    if (!(await attempt.run(async () => onChange(await changeUser(person.id, patch)), explainUserChange))) return;
+    if (!(await attempt.run(async () => onChange(await changeUser(person.id, patch))))) return;
     toaster.show(text);
     open = false;
   }

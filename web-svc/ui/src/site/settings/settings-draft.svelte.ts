@@ -1,6 +1,6 @@
 /** The settings while an administrator edits them. Nothing changes for others before `save`. */
 
-import { explain, RequestFailed, type Explanation } from '../../api/problem';
+import { explain, hasCode, RequestFailed, type Explanation } from '../../api/problem';
 import { changeLogo, changeSite, LOGO_BYTES_MAX, type Site, type SitePatch } from '../../api/site/site';
 import { Attempt } from '../../api/attempt.svelte';
 import { parseUrl } from '../../lib/routing/route';
@@ -77,7 +77,7 @@ export class SettingsDraft {
   #explain = (error: unknown): Explanation => {
     const explanation = explain(error);
     const status = error instanceof RequestFailed ? error.problem.status : 0;
-    if (status === 409) return { ...explanation, what: m.site_older_service(), todo: m.site_older_service_hint() };
+    if (hasCode(error, 'older-service')) return { ...explanation, todo: m.site_older_service_hint() };
     const isAboutLogo = Object.keys(this.#edits).length === 0 && [415, 422].includes(status);
     return isAboutLogo ? { ...explanation, what: m.site_logo_refused(), todo: m.site_logo_unreadable() } : explanation;
   };

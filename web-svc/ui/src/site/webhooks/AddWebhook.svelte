@@ -28,7 +28,7 @@
 
   function explainAddress(error: unknown): Explanation {
     if (!(error instanceof RequestFailed) || error.problem.status !== 422) return explain(error);
-    const todo = error.problem.detail?.includes('--webhook-allow') ? m.webhooks_private_hint() : m.webhooks_url_rules();
+    const todo = error.problem.code === 'private-address' ? m.webhooks_private_hint() : m.webhooks_url_rules();
     return { what: m.webhooks_not_allowed(), why: null, todo, reference: null };
   }
 </script>

@@ -1,4 +1,4 @@
-import { isBrokenAnswer, noAnswer, RequestFailed } from '../../../api/problem';
+import { RequestFailed } from '../../../api/problem';
 import { isWorthRetrying } from '../../../video/transfer/upload-request';
 
 const RETRY_MS = 5_000;
@@ -17,9 +17,8 @@ export async function untilAnswered<T>(send: () => Promise<T>, retrying: Retryin
       retrying.setback = null;
       return answer;
     } catch (error) {
-      const failure = isBrokenAnswer(error) ? noAnswer() : error;
-      if (retrying.isDiscarded || !(failure instanceof RequestFailed) || !isWorthRetrying(failure.problem.status)) throw error;
-      retrying.setback = failure;
+      if (retrying.isDiscarded || !(error instanceof RequestFailed) || !isWorthRetrying(error.problem.status)) throw error;
+      retrying.setback = error;
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }
   }

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { explainUserChange, linksWarning, type Role, type User } from '../../../api/accounts/accounts';
+  import { linksWarning, type Role, type User } from '../../../api/accounts/accounts';
   import { changeUsers } from '../../../api/accounts/people';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
@@ -52,7 +52,7 @@
 
   function submit(event: SubmitEvent): void {
     event.preventDefault();
-    void attempt.run(save, explainUserChange);
+    void attempt.run(save);
   }
 </script>
 
