@@ -10,13 +10,13 @@ const CODE = '**/*.{js,mjs,cjs,ts,mts,cts,svelte}';
 /** From the bottom to the top. A file may import from its own folder and from earlier ones. */
 const FOLDERS = [
   'paraglide',
-  'lib',
+  'utilities',
   'api',
   'components',
-  ...layer('video', 'audience lists cards player slides details status transfer'),
+  ...layer('video', 'audience lists cards player slides details status file-sender'),
   ...layer('library', 'statistics sharing actions search comments captions replace guest live collections assignments'),
   ...layer('site', 'mail second-factor settings entrance lti account people machines notices webhooks help'),
-  ...layer('app', 'watch edit cut collection home studio upload record embed shell course start'),
+  ...layer('app', 'watch edit cut collection home studio upload-page record embed shell course start'),
 ];
 
 export default defineConfig(

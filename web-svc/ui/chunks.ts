@@ -17,7 +17,7 @@ export const GROUPS: Rolldown.CodeSplittingGroup[] = [
   { name: 'first', tags: ['$initial'] },
   {
     name: (id, graph) => (isCommon(id, graph) ? 'common' : null),
-    test: /paraglide|node_modules\/lucide|src\/(api|lib)\/|components\/(Dialog|Question)\./,
+    test: /paraglide|node_modules\/lucide|src\/(api|utilities)\/|components\/(Dialog|Question)\./,
     minShareCount: 4,
   },
   { name: 'watch', test: /src\/app\/watch\/Watch\.svelte|src\/video\/player\/(PlayerError\.svelte|chapters|captions\/caption-cues)/ },
@@ -26,7 +26,7 @@ export const GROUPS: Rolldown.CodeSplittingGroup[] = [
   { name: 'transcript', test: /src\/library\/captions\/(correct-captions|transcript-lines)\./ },
   {
     name: 'discussion',
-    test: /src\/api\/(library\/comments|offline\/drafts)\.|src\/lib\/repeat\.|\/(comments_off|errors_text_restored)\./,
+    test: /src\/api\/(library\/comments|offline\/drafts)\.|src\/utilities\/repeat\.|\/(comments_off|errors_text_restored)\./,
   },
 ];
 

@@ -2,7 +2,7 @@
  * Makes a catalogue of each language that Paraglide does not compile. The page loads it only for people who read that language.
  *
  * Paraglide puts every language of its project into each message, so all people would load all languages. Its project therefore has
- * only English and German. This plugin gives each compiled message a number, with which `src/lib/translation.svelte.ts` finds its text.
+ * only English and German. This plugin gives each compiled message a number, with which `src/utilities/translation.svelte.ts` finds its text.
  */
 
 import type { Plugin } from 'vite';
@@ -39,7 +39,7 @@ export function translations(): Plugin {
       filter: { id: /(virtual:paraglide\/\w+|\/src\/paraglide)\/messages\//, code: 'getLocale' },
       handler(source, id) {
         const code = source
-          .replace(RUNTIME_IMPORT, "import { translatable } from '/src/lib/translation.svelte.ts';")
+          .replace(RUNTIME_IMPORT, "import { translatable } from '/src/utilities/translation.svelte.ts';")
           .replace(MESSAGE_HEAD, (_, key: string, inputs: string) => {
             return `export const ${key} = /* @__PURE__ */ translatable(${numberOf(key)}, (locale, ${inputs}) => {`;
           });
@@ -64,7 +64,7 @@ async function catalogueModule(language: string, keys: string[]): Promise<string
   return `export const texts = ${JSON.stringify(texts)};\nexport const player = ${JSON.stringify(player)};`;
 }
 
-/** Returns a `Text` of `src/lib/translation.svelte.ts`, or null for a missing message. */
+/** Returns a `Text` of `src/utilities/translation.svelte.ts`, or null for a missing message. */
 function compact(message: Message | undefined): unknown {
   if (!Array.isArray(message)) return message ?? null;
   const [{ declarations, match }] = message;

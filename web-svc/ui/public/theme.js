@@ -17,6 +17,6 @@
   apply();
   darkSystem.addEventListener('change', apply);
   addEventListener('storage', apply);
-  // src/lib/theme.svelte.ts sends this after somebody has chosen a theme.
+  // src/utilities/theme.svelte.ts sends this after somebody has chosen a theme.
   addEventListener('theme-choice', apply);
 })();

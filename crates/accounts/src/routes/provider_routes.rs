@@ -169,7 +169,7 @@ pub(super) async fn sign_out_address(accounts: &Accounts) -> Option<HeaderValue>
 /// The address of the sign-in page, which shows the problem. Another attempt uses the same invitation and continues at
 /// `next`.
 ///
-/// The page has a text for each problem (`PROVIDER_PROBLEMS` in `web-svc/ui/src/lib/routing/route.ts`). It shows no text from
+/// The page has a text for each problem (`PROVIDER_PROBLEMS` in `web-svc/ui/src/utilities/routing/route.ts`). It shows no text from
 /// its address, because everybody can send people a link to it.
 fn login_page(problem: &str, next: &str, invitation: Option<&str>) -> String {
     let parameter = |name: &str, value: Option<&str>| match value {

@@ -3,7 +3,7 @@
 pub(super) const UNKNOWN_KIND: &str = "This is not a video file of a supported kind (MP4, QuickTime, WebM, Matroska, MPEG-TS, MPEG-PS, AVI, FLV, Ogg, ASF, MXF, DV, animated GIF or animated PNG), nor sound (MP3, WAV, FLAC, AAC, AIFF, CAF or AMR).";
 
 /// Returns a sentence that tells the user why the file is refused. It names the kind of file if that is known. The page
-/// replaces the sentence unless the file name looks like a video (`web-svc/ui/src/video/transfer/upload-request.ts`).
+/// replaces the sentence unless the file name looks like a video (`web-svc/ui/src/video/file-sender/upload-request.ts`).
 pub(super) fn refusal_reason(head: &[u8]) -> &'static str {
     const SIGNATURES: [(&[u8], &str); 14] = [
         (b"#EXTM3U", "This is an HLS playlist, not a video file."),

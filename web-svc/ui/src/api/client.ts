@@ -1,6 +1,6 @@
 /** Typed requests to web-svc on the same origin. */
 
-import { launch, launchHeaders } from '../lib/routing/launch';
+import { launch, launchHeaders } from '../utilities/routing/launch';
 import { whileBusy } from './overload';
 import { noAnswer, parseProblem, RequestFailed } from './problem';
 import type { components, paths } from './schema';

@@ -1,6 +1,6 @@
 /** Follows one video's changes: by server-sent events, or by polling when streams are scarce. */
 
-import { launch } from '../lib/routing/launch';
+import { launch } from '../utilities/routing/launch';
 import { getVideo, isAborted, videoUrl } from './client';
 import { overload } from './overload';
 import { RequestFailed } from './problem';

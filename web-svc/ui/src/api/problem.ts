@@ -1,6 +1,6 @@
 /** RFC 9457 problem documents, and how a failed request is told to a person. */
 
-import { language } from '../lib/language.svelte';
+import { language } from '../utilities/language.svelte';
 import { m } from '../paraglide/messages';
 import { CODE_TEXTS } from './problem-codes';
 import type { components } from './schema';

@@ -1,7 +1,7 @@
 <!-- Asks before somebody leaves a page with unsaved work. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { navigation } from '../lib/routing/navigation.svelte';
+  import { navigation } from '../utilities/routing/navigation.svelte';
   import { m } from '../paraglide/messages';
   import Dialog from './Dialog.svelte';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { mayBeVideo, takeDropped } from '../../src/video/transfer/dropped-files';
-import { hashStart, isSameFile } from '../../src/video/transfer/unfinished-uploads';
+import { mayBeVideo, takeDropped } from '../../src/video/file-sender/dropped-files';
+import { hashStart, isSameFile } from '../../src/video/file-sender/unfinished-uploads';
 
 describe('files of a dropped folder', () => {
   it('are uploaded if they may be videos', () => {

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { changeAllVideos } from '../../src/api/library/collections';
 import { entryActions, release } from '../../src/library/collections/entry-actions';
-import { toaster } from '../../src/lib/toast.svelte';
+import { toaster } from '../../src/utilities/toast.svelte';
 
 vi.mock('../../src/api/library/collections', () => ({ changeAllVideos: vi.fn() }));
 vi.mock('../../src/library/actions/video-actions', () => ({}));

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { commonTitle, groupFiles } from '../../src/app/upload/collect/file-groups';
+import { commonTitle, groupFiles } from '../../src/app/upload-page/collect/file-groups';
 
 function group(paths: string[]) {
   const files = new Map(paths.map((path) => [new File([], path.split('/').pop() ?? ''), path]));

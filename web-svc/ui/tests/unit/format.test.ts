@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { titleFromFileName } from '../../src/api/video';
-import * as format from '../../src/lib/format';
+import * as format from '../../src/utilities/format';
 
 describe('durations', () => {
   it('are minutes and seconds, with hours only when there are some', () => {

@@ -3,8 +3,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import loaders from 'virtual:catalogues';
 import { languages, messagesOf, type Message } from '../../messages/files.js';
-import { formatBytes } from '../../src/lib/format';
-import { translation } from '../../src/lib/translation.svelte';
+import { formatBytes } from '../../src/utilities/format';
+import { translation } from '../../src/utilities/translation.svelte';
 import { m } from '../../src/paraglide/messages';
 
 const english = messagesOf('en');

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { api } from '../../src/api/operations';
-import { inCourse, launch } from '../../src/lib/routing/launch';
-import { collectionPath, commentPath, editPath, parseRoute, statisticsPath } from '../../src/lib/routing/route';
+import { inCourse, launch } from '../../src/utilities/routing/launch';
+import { collectionPath, commentPath, editPath, parseRoute, statisticsPath } from '../../src/utilities/routing/route';
 
 afterEach(() => Object.assign(launch, { collection: undefined, token: undefined }));
 

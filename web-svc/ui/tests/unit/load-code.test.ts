@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { loadOrExplain } from '../../src/lib/load-code';
-import { toaster } from '../../src/lib/toast.svelte';
+import { loadOrExplain } from '../../src/utilities/load-code';
+import { toaster } from '../../src/utilities/toast.svelte';
 
 const missing = (): Promise<string> => Promise.reject(new TypeError('Failed to fetch dynamically imported module'));
 

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { isAborted, request } from '../../src/api/client';
 import { captionWarnings } from '../../src/api/captions/caption-warnings';
 import type { Caption, Video } from '../../src/api/video';
-import { translation } from '../../src/lib/translation.svelte';
+import { translation } from '../../src/utilities/translation.svelte';
 import { explain, explainFailure, noAnswer, parseProblem, RequestFailed } from '../../src/api/problem';
 
 const PROBLEM = 'application/problem+json';

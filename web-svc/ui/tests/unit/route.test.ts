@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { activityPath, goLivePath, livePath, streamPath, collectionPath, cutPath, editPath, embedCollectionPath, guestCollectionPath, uploadPath, embedLinkPath, embedPath, guestPath, loginPath, parseRoute, parseStart, providerPath, safeNext, searchPath, videosPath, watchPath } from '../../src/lib/routing/route';
+import { activityPath, goLivePath, livePath, streamPath, collectionPath, cutPath, editPath, embedCollectionPath, guestCollectionPath, uploadPath, embedLinkPath, embedPath, guestPath, loginPath, parseRoute, parseStart, providerPath, safeNext, searchPath, videosPath, watchPath } from '../../src/utilities/routing/route';
 
 describe('an address', () => {
   it('names its page', () => {

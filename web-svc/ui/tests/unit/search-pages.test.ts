@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import type { SearchFilters } from '../../src/lib/routing/route';
+import type { SearchFilters } from '../../src/utilities/routing/route';
 import { fits, loadResults } from '../../src/library/search/search-pages';
 
 const found = { matches: 2, video: { duration_ms: 300_000 } };

@@ -5,7 +5,7 @@ import { aboutLink, embedCode, endsInDays, explainLinkPassword, tokenOf, type Sh
 import { shareVideo } from '../../src/library/sharing/share-video';
 
 // The real module needs the history of a browser.
-vi.mock('../../src/lib/routing/navigation.svelte', () => ({ navigation: {} }));
+vi.mock('../../src/utilities/routing/navigation.svelte', () => ({ navigation: {} }));
 
 vi.mock('svelte', async (original) => ({ ...(await original<object>()), mount: vi.fn() }));
 vi.mock('../../src/library/sharing/ShareDialog.svelte', () => ({ default: () => undefined }));

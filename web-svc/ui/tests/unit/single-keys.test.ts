@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { singleKeys } from '../../src/lib/keyboard/single-keys.svelte';
+import { singleKeys } from '../../src/utilities/keyboard/single-keys.svelte';
 
 const allows = (key: string, held = {}) => singleKeys.allow({ key, ctrlKey: false, metaKey: false, altKey: false, ...held });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { addSample, rateOf, timeLeft, type Sample } from '../../src/video/transfer/transfer';
+import { addSample, rateOf, timeLeft, type Sample } from '../../src/video/file-sender/transfer';
 
 function run(points: [number, number][]): Sample[] {
   return points.reduce<Sample[]>((samples, [at_ms, bytes]) => addSample(samples, { at_ms, bytes }), []);

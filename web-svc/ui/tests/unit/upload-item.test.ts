@@ -1,11 +1,11 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { RequestFailed } from '../../src/api/problem';
 import type { Video } from '../../src/api/video';
-import { UploadItem } from '../../src/app/upload/upload-item.svelte';
-import { createUpload, sendFile } from '../../src/video/transfer/upload-request';
+import { UploadItem } from '../../src/app/upload-page/upload-item.svelte';
+import { createUpload, sendFile } from '../../src/video/file-sender/upload-request';
 
-vi.mock('../../src/video/transfer/upload-request', async (original) => ({ ...(await original<object>()), createUpload: vi.fn(), sendFile: vi.fn() }));
-vi.mock('../../src/app/upload/queue/copies', () => ({ findCopies: async () => [] }));
+vi.mock('../../src/video/file-sender/upload-request', async (original) => ({ ...(await original<object>()), createUpload: vi.fn(), sendFile: vi.fn() }));
+vi.mock('../../src/app/upload-page/queue/copies', () => ({ findCopies: async () => [] }));
 
 afterEach(() => {
   vi.unstubAllGlobals();

@@ -1,14 +1,14 @@
 import { blake3 } from '@noble/hashes/blake3.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { beforeEach, expect, it, vi } from 'vitest';
-import { sortIn } from '../../src/app/upload/queue/intake';
-import { UploadItem } from '../../src/app/upload/upload-item.svelte';
-import { ITEMS_MAX, UploadQueue } from '../../src/app/upload/upload-queue.svelte';
-import { createUpload } from '../../src/video/transfer/upload-request';
-import { saveList, takeEarlierItems } from '../../src/app/upload/queue/saved-list';
+import { sortIn } from '../../src/app/upload-page/queue/intake';
+import { UploadItem } from '../../src/app/upload-page/upload-item.svelte';
+import { ITEMS_MAX, UploadQueue } from '../../src/app/upload-page/upload-queue.svelte';
+import { createUpload } from '../../src/video/file-sender/upload-request';
+import { saveList, takeEarlierItems } from '../../src/app/upload-page/queue/saved-list';
 
 vi.hoisted(() => vi.stubGlobal('addEventListener', () => undefined));
-vi.mock('../../src/video/transfer/upload-request', async (original) => ({ ...(await original<object>()), createUpload: vi.fn() }));
+vi.mock('../../src/video/file-sender/upload-request', async (original) => ({ ...(await original<object>()), createUpload: vi.fn() }));
 
 const PART_BYTES = 8 * 1024 * 1024;
 const OWN = { id: 'old', title: 'Old', description: '', state: 'ready', visibility: 'private', can_manage: true, can_own: true };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { encodeMetadata, explainSetback, explainUpload, inOneLine, isWorthRetrying, refusalOf } from '../../src/video/transfer/upload-request';
+import { encodeMetadata, explainSetback, explainUpload, inOneLine, isWorthRetrying, refusalOf } from '../../src/video/file-sender/upload-request';
 import { noAnswer, RequestFailed } from '../../src/api/problem';
 
 describe('an upload request', () => {

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { session } from '../../src/api/session.svelte';
-import { VideoDraft } from '../../src/app/upload/video-draft.svelte';
+import { VideoDraft } from '../../src/app/upload-page/video-draft.svelte';
 
 afterEach(() => vi.unstubAllGlobals());
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { groupByMonth } from '../../src/app/home/video-months';
-import { formatVideoDate } from '../../src/lib/format';
+import { formatVideoDate } from '../../src/utilities/format';
 
 const created_at = '2026-12-15T11:42:00Z';
 const now_ms = Date.parse('2026-12-15T12:00:00Z');

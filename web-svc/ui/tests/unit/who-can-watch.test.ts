@@ -4,7 +4,7 @@ import { whoCanOpen } from '../../src/library/sharing/share-video';
 import { chosenNames, describeOwn, whoCanWatch } from '../../src/video/audience/who-can-watch';
 
 // The real module needs the history of a browser.
-vi.mock('../../src/lib/routing/navigation.svelte', () => ({ navigation: {} }));
+vi.mock('../../src/utilities/routing/navigation.svelte', () => ({ navigation: {} }));
 
 const [YOU, GUESTS, EVERYONE] = [{ kind: 'you' }, { kind: 'guests' }, { kind: 'public' }];
 const [CLASS, STAFF] = ['Biology 101', 'staff'].map((name) => ({ kind: 'group', name }));

@@ -1,6 +1,6 @@
 /** E-mail: the test, forgotten passwords, reminders, and the links in mails. */
 
-import { language } from '../../lib/language.svelte';
+import { language } from '../../utilities/language.svelte';
 import { api, bodyOf, patiently } from '../operations';
 import { RequestFailed } from '../problem';
 import type { components } from '../schema';

@@ -1,6 +1,6 @@
 /** The notices under the bell. */
 
-import { language } from '../../lib/language.svelte';
+import { language } from '../../utilities/language.svelte';
 import { api, bodyOf } from '../operations';
 import type { components } from '../schema';
 

@@ -1,6 +1,6 @@
 /** Names and choice of captions. Pure, except for the language that the browser remembers. */
 
-import { regionalLocale } from '../../lib/format';
+import { regionalLocale } from '../../utilities/format';
 import { m } from '../../paraglide/messages';
 import type { Caption } from '../video';
 

@@ -1,6 +1,6 @@
 /** Watch positions of people without an account. The browser keeps them; api/watching.ts has those of everybody else. */
 
-import { readChoice, saveChoice } from '../../lib/storage';
+import { readChoice, saveChoice } from '../../utilities/storage';
 
 const KEY = 'positions';
 const POSITIONS_MAX = 100;

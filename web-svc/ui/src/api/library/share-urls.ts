@@ -1,9 +1,9 @@
 /** Links for people without an account, and the code for other websites. */
 
 import { api, bodyOf } from '../operations';
-import { formatDate } from '../../lib/format';
+import { formatDate } from '../../utilities/format';
 import { explain, RequestFailed, tooManyTries, type Explanation } from '../problem';
-import { embedCollectionPath, embedLinkPath, embedPath } from '../../lib/routing/route';
+import { embedCollectionPath, embedLinkPath, embedPath } from '../../utilities/routing/route';
 import { m } from '../../paraglide/messages';
 import type { components } from '../schema';
 import type { Video, Visibility } from '../video';

@@ -1,6 +1,6 @@
 /** Finds out if the server is out of reach, and when it is back. `navigator.onLine` is wrong in tunnels, and for a server on this computer. */
 
-import { isReachable } from '../../lib/load-code';
+import { isReachable } from '../../utilities/load-code';
 import { spread_ms } from '../overload';
 
 const PAUSE_MS = 2_000;

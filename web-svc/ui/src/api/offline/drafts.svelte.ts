@@ -1,7 +1,7 @@
 /** Keeps the text of a form in the browser until the server has it. Call these functions while a component starts. */
 
 import { untrack } from 'svelte';
-import { toaster } from '../../lib/toast.svelte';
+import { toaster } from '../../utilities/toast.svelte';
 import { m } from '../../paraglide/messages';
 import { keep, readKept } from './kept-work';
 

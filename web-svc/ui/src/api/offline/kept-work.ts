@@ -1,6 +1,6 @@
 /** Work that the server does not have yet. The browser keeps it apart for each person, because people share computers. */
 
-import { choiceKeys, readChoice, saveChoice } from '../../lib/storage';
+import { choiceKeys, readChoice, saveChoice } from '../../utilities/storage';
 import { session } from '../session.svelte';
 
 const PREFIX = 'kept:';

@@ -1,6 +1,6 @@
 /** Reports of watching. The browser keeps them until the server has them, also for a later visit. */
 
-import { launch } from '../../lib/routing/launch';
+import { launch } from '../../utilities/routing/launch';
 import { getSession } from '../accounts/signing-in';
 import { getVideo, request } from '../client';
 import { spread_ms } from '../overload';

@@ -14,8 +14,8 @@
   import Thumbnail from '../../video/cards/Thumbnail.svelte';
   import Icon from '../../components/Icon.svelte';
   import type { VideoList } from '../../video/lists/video-list.svelte';
-  import { revealFocus } from '../../lib/keyboard/focus';
-  import { toaster } from '../../lib/toast.svelte';
+  import { revealFocus } from '../../utilities/keyboard/focus';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import type { OpenCollection } from '../../library/collections/open-collection.svelte';
   import { RowDrag } from './row-drag.svelte';

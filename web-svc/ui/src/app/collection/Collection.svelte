@@ -7,15 +7,15 @@
   import QuestionList from '../../library/comments/QuestionList.svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { loginPath, type DeskTab } from '../../lib/routing/route';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { loginPath, type DeskTab } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import { pageTitle } from '../../components/branding/site.svelte';
   import Attendance from '../../library/statistics/attendance/Attendance.svelte';
   import Confirmation from '../../library/statistics/progress/Confirmation.svelte';
-  import { uploadStatus } from '../../video/transfer/upload-status.svelte';
+  import { uploadStatus } from '../../video/file-sender/upload-status.svelte';
   import LoanStart from '../../library/collections/loans/LoanStart.svelte';
   import CollectionHead from './CollectionHead.svelte';
   import DeskTabs from './DeskTabs.svelte';

@@ -4,9 +4,9 @@
   import Dialog from '../../components/Dialog.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatNumber } from '../../lib/format';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { toaster } from '../../lib/toast.svelte';
+  import { formatNumber } from '../../utilities/format';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import AttendanceLoss from '../../library/statistics/attendance/AttendanceLoss.svelte';
   import { pins } from '../../library/collections/pins.svelte';

@@ -6,9 +6,9 @@
   import AssignmentForm from '../../library/assignments/AssignmentForm.svelte';
   import Icon from '../../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../../components/menu/Menu.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { deskPath, goLiveInPath, recordPath, uploadPath } from '../../lib/routing/route';
-  import { toaster } from '../../lib/toast.svelte';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { deskPath, goLiveInPath, recordPath, uploadPath } from '../../utilities/routing/route';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import type { OpenCollection } from '../../library/collections/open-collection.svelte';
 

@@ -1,9 +1,9 @@
 <!-- The tabs of a collection for the people who manage it. Only used ones appear, so an album has none. -->
 <script lang="ts">
   import type { Collection } from '../../api/library/collections';
-  import { formatNumber } from '../../lib/format';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { deskPath, type DeskTab } from '../../lib/routing/route';
+  import { formatNumber } from '../../utilities/format';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { deskPath, type DeskTab } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import type { OpenCollection } from '../../library/collections/open-collection.svelte';
 

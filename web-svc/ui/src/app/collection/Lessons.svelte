@@ -9,11 +9,11 @@
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
   import type { VideoList } from '../../video/lists/video-list.svelte';
-  import { launch } from '../../lib/routing/launch';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { collectionPath, savedPath, uploadPath } from '../../lib/routing/route';
+  import { launch } from '../../utilities/routing/launch';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { collectionPath, savedPath, uploadPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
-  import { uploadStatus } from '../../video/transfer/upload-status.svelte';
+  import { uploadStatus } from '../../video/file-sender/upload-status.svelte';
   import FindField from '../../library/collections/FindField.svelte';
   import HiddenShortcuts from '../../library/collections/loans/HiddenShortcuts.svelte';
   import ShareLabel from '../../library/statistics/progress/ShareLabel.svelte';

@@ -7,10 +7,10 @@
   import App from '../shell/App.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { language } from '../../lib/language.svelte';
-  import { launch } from '../../lib/routing/launch';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { collectionPath, watchPath } from '../../lib/routing/route';
+  import { language } from '../../utilities/language.svelte';
+  import { launch } from '../../utilities/routing/launch';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { collectionPath, watchPath } from '../../utilities/routing/route';
   import TryAgain from '../../components/feedback/TryAgain.svelte';
   import Ended from '../../site/lti/Ended.svelte';
   import { coursePages } from './course-pages';

@@ -4,12 +4,12 @@
   import FindField from '../../library/collections/FindField.svelte';
   import Icon from '../../components/Icon.svelte';
   import Menu from '../../components/menu/Menu.svelte';
-  import { formatPercent } from '../../lib/format';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { collectionPath, recordPath, uploadPath, type Route } from '../../lib/routing/route';
+  import { formatPercent } from '../../utilities/format';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { collectionPath, recordPath, uploadPath, type Route } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import { recordingStatus } from '../record/recording-status.svelte';
-  import { uploadStatus } from '../../video/transfer/upload-status.svelte';
+  import { uploadStatus } from '../../video/file-sender/upload-status.svelte';
   import { announceDone } from '../../site/lti/handover';
   import { course, isRecorderWindow } from './open-course.svelte';
 

@@ -1,7 +1,7 @@
 <!-- The frame around the pages of a course. It replaces the shell. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import type { Route } from '../../lib/routing/route';
+  import type { Route } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import { recordingStatus } from '../record/recording-status.svelte';

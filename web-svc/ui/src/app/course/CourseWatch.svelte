@@ -7,7 +7,7 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { inCourse } from '../../lib/routing/launch';
+  import { inCourse } from '../../utilities/routing/launch';
   import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import type { PlayerState } from '../../video/player/player-state.svelte';

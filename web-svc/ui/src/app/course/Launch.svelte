@@ -2,7 +2,7 @@
 <script lang="ts">
   import { AppWindow, CircleAlert, CircleCheck } from 'lucide';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
-  import { launch } from '../../lib/routing/launch';
+  import { launch } from '../../utilities/routing/launch';
   import { m } from '../../paraglide/messages';
   import Course from './Course.svelte';
   import Ended from '../../site/lti/Ended.svelte';

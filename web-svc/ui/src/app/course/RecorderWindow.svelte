@@ -3,9 +3,9 @@
   import { AppWindow } from 'lucide';
   import { onMount } from 'svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { goLiveInPath, recordPath } from '../../lib/routing/route';
-  import { toaster } from '../../lib/toast.svelte';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { goLiveInPath, recordPath } from '../../utilities/routing/route';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import { openWithToken } from '../../site/lti/handover';
   import { course } from './open-course.svelte';

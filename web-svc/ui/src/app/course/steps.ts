@@ -1,7 +1,7 @@
 /** The browser's part in a launch and in a registration. The server names the next step in a tag of the page. */
 
 import type { LtiStep } from '../../api/site/lti';
-import { COURSE_PAGES, launch, tokenInHistory } from '../../lib/routing/launch';
+import { COURSE_PAGES, launch, tokenInHistory } from '../../utilities/routing/launch';
 import { askOpener } from '../../site/lti/handover';
 import { postForm } from '../../site/lti/post-form';
 import { keepInTab, readInTab } from '../../site/lti/tab-storage';

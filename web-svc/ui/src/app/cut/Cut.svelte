@@ -7,7 +7,7 @@
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { watchPath } from '../../lib/routing/route';
+  import { watchPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import { pageTitle } from '../../components/branding/site.svelte';
   import { dropPrepared } from '../watch/prepare';

@@ -4,7 +4,7 @@
   import { getWaveform, type Uncut, type Waveform } from '../../api/library/editing';
   import type { Video } from '../../api/video';
   import { Attempt } from '../../api/attempt.svelte';
-  import { singleKeys } from '../../lib/keyboard/single-keys.svelte';
+  import { singleKeys } from '../../utilities/keyboard/single-keys.svelte';
   import { m } from '../../paraglide/messages';
   import type { WatchedVideo } from '../../video/details/watched-video.svelte';
   import KeyList from './KeyList.svelte';

@@ -8,9 +8,9 @@
   import LeaveQuestion from '../../components/LeaveQuestion.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatDuration } from '../../lib/format';
-  import { watchPath } from '../../lib/routing/route';
-  import { toaster } from '../../lib/toast.svelte';
+  import { formatDuration } from '../../utilities/format';
+  import { watchPath } from '../../utilities/routing/route';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import PendingEdit from '../../video/status/PendingEdit.svelte';
   import type { WatchedVideo } from '../../video/details/watched-video.svelte';

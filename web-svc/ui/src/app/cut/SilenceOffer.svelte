@@ -3,7 +3,7 @@
   import { VolumeX } from 'lucide';
   import type { Waveform } from '../../api/library/editing';
   import Icon from '../../components/Icon.svelte';
-  import { formatDuration } from '../../lib/format';
+  import { formatDuration } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
   import type { Editing } from './model/editing.svelte';
   import { keptIn, remove } from './model/parts';

@@ -7,8 +7,8 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { watchPath } from '../../lib/routing/route';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { watchPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import VideoFile from '../../library/replace/VideoFile.svelte';
   import { pageTitle } from '../../components/branding/site.svelte';

@@ -4,10 +4,10 @@
   import type { TaggedVideo } from '../../api/client';
   import { DESCRIPTION_CHARS_MAX, generationOf, TITLE_CHARS_MAX, type Video } from '../../api/video';
   import Notice from '../../components/feedback/Notice.svelte';
-  import { launch } from '../../lib/routing/launch';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { editPath } from '../../lib/routing/route';
-  import { toaster } from '../../lib/toast.svelte';
+  import { launch } from '../../utilities/routing/launch';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { editPath } from '../../utilities/routing/route';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import Audience from '../../video/audience/Audience.svelte';
   import { whoCanWatch } from '../../video/audience/who-can-watch';

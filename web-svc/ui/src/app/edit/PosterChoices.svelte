@@ -9,8 +9,8 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatDuration } from '../../lib/format';
-  import { toaster } from '../../lib/toast.svelte';
+  import { formatDuration } from '../../utilities/format';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import { PICTURE_TYPES, smallPicture } from './small-picture';
 

@@ -5,7 +5,7 @@ import { changeVideo, getVideo, type TaggedVideo } from '../../api/client';
 import { explain, isConflict, isOutdated, type Explanation } from '../../api/problem';
 import { generationOf, type Video, type VideoPatch } from '../../api/video';
 import { Attempt } from '../../api/attempt.svelte';
-import { toaster } from '../../lib/toast.svelte';
+import { toaster } from '../../utilities/toast.svelte';
 import { keepDetails, unsentDetails } from '../../api/offline/unsent-details';
 import { m } from '../../paraglide/messages';
 

@@ -2,7 +2,7 @@
   import { onMount } from 'svelte';
   import Frame from './Frame.svelte';
   import { isOpenVideo } from './playerjs/open-access';
-  import { watchPath } from '../../lib/routing/route';
+  import { watchPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import { WatchedVideo } from '../../video/details/watched-video.svelte';
 

@@ -5,7 +5,7 @@
   import Icon from '../../components/Icon.svelte';
   import LinkPassword from '../../library/guest/LinkPassword.svelte';
   import { Playlist } from '../../library/guest/playlist.svelte';
-  import { guestCollectionPath, watchPath } from '../../lib/routing/route';
+  import { guestCollectionPath, watchPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import Frame from './Frame.svelte';
   import { isOpenEntry } from './playerjs/open-access';

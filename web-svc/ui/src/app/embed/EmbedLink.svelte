@@ -3,7 +3,7 @@
   import Frame from './Frame.svelte';
   import { GuestVideo } from '../../library/guest/guest-video';
   import LinkPassword from '../../library/guest/LinkPassword.svelte';
-  import { guestPath } from '../../lib/routing/route';
+  import { guestPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
 
   interface Props {

@@ -1,6 +1,6 @@
 /** The parameters that only embedded players have. The router leaves them out, because every page loads it. */
 
-import { parseStart } from '../../lib/routing/route';
+import { parseStart } from '../../utilities/routing/route';
 
 /** The address gives the first values. Later changes last for all videos of a collection. */
 export interface FrameOptions {

@@ -10,7 +10,7 @@
   import VideoCard from '../../video/cards/VideoCard.svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import type { MenuEntry } from '../../components/menu/Menu.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import Gate from '../../components/feedback/Gate.svelte';

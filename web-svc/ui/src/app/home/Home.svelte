@@ -7,7 +7,7 @@
   import VideoCard from '../../video/cards/VideoCard.svelte';
   import type { MenuEntry } from '../../components/menu/Menu.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
   import { session } from '../../api/session.svelte';
   import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';

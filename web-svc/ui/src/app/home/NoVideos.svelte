@@ -2,7 +2,7 @@
   import { Film, ShieldCheck, Upload } from 'lucide';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
-  import { loginPath } from '../../lib/routing/route';
+  import { loginPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
 </script>

@@ -12,7 +12,7 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import Gate from '../../components/feedback/Gate.svelte';

@@ -8,8 +8,8 @@
   import { videoEntries } from '../../library/actions/video-actions';
   import VideoCard from '../../video/cards/VideoCard.svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { videosPath, type VideoFilters } from '../../lib/routing/route';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { videosPath, type VideoFilters } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import { pageTitle } from '../../components/branding/site.svelte';
@@ -17,7 +17,7 @@
   import NoVideos from './NoVideos.svelte';
   import { VideoList } from '../../video/lists/video-list.svelte';
   import Icon from '../../components/Icon.svelte';
-  import { readChoice, saveChoice } from '../../lib/storage';
+  import { readChoice, saveChoice } from '../../utilities/storage';
   import { videosQuery } from '../../video/lists/list-queries';
   import { FilterValues } from './video-filters.svelte';
   import { groupByMonth, groupByYear } from './video-months';

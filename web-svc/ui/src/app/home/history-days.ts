@@ -1,7 +1,7 @@
 /** Groups what somebody has watched by day, in the time zone of the browser. */
 
 import type { SeenVideo } from '../../api/library/watching';
-import { daysBetween, regionalLocale, startOfDay } from '../../lib/format';
+import { daysBetween, regionalLocale, startOfDay } from '../../utilities/format';
 
 export interface Day {
   start: Date;

@@ -1,5 +1,5 @@
 import { dateOf, type Video } from '../../api/video';
-import { formatMonth } from '../../lib/format';
+import { formatMonth } from '../../utilities/format';
 
 type Dated = Pick<Video, 'recorded_at' | 'created_at'>;
 

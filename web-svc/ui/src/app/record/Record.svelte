@@ -6,14 +6,14 @@
   import LiveCaptionsSwitch from '../../library/live/broadcast/LiveCaptionsSwitch.svelte';
   import LiveQuestions from '../../library/live/broadcast/LiveQuestions.svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
-  import { uploadPath } from '../../lib/routing/route';
+  import { uploadPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import Gate from '../../components/feedback/Gate.svelte';
   import { pageTitle } from '../../components/branding/site.svelte';
   import StreamSummary from '../../library/live/streams/StreamSummary.svelte';
-  import Destination from '../upload/collect/Destination.svelte';
-  import { destinations, loadDestination } from '../upload/collect/destinations.svelte';
+  import Destination from '../upload-page/collect/Destination.svelte';
+  import { destinations, loadDestination } from '../upload-page/collect/destinations.svelte';
   import DeviceChoice from './capture/DeviceChoice.svelte';
   import { findObstacle } from './capture/devices';
   import Preview from './capture/Preview.svelte';

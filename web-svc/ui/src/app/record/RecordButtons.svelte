@@ -4,7 +4,7 @@
   import EndQuestion from '../../library/live/broadcast/EndQuestion.svelte';
   import Dialog from '../../components/Dialog.svelte';
   import Icon from '../../components/Icon.svelte';
-  import { launch } from '../../lib/routing/launch';
+  import { launch } from '../../utilities/routing/launch';
   import { m } from '../../paraglide/messages';
   import { recorder } from './recorder.svelte';
 

@@ -5,11 +5,11 @@
   import CollectionField from '../../library/actions/CollectionField.svelte';
   import CopyField from '../../components/fields/CopyField.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
-  import { launch } from '../../lib/routing/launch';
-  import { watchPath } from '../../lib/routing/route';
+  import { launch } from '../../utilities/routing/launch';
+  import { watchPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import Audience from '../../video/audience/Audience.svelte';
-  import { destinations } from '../upload/collect/destinations.svelte';
+  import { destinations } from '../upload-page/collect/destinations.svelte';
   import { recorder } from './recorder.svelte';
 
   interface Props {

@@ -5,9 +5,9 @@
   import { explain } from '../../api/problem';
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
-  import { formatAbout, formatBytes } from '../../lib/format';
-  import { launch } from '../../lib/routing/launch';
-  import { loginPath, watchPath } from '../../lib/routing/route';
+  import { formatAbout, formatBytes } from '../../utilities/format';
+  import { launch } from '../../utilities/routing/launch';
+  import { loginPath, watchPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import { recorder } from './recorder.svelte';

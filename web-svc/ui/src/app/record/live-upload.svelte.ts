@@ -15,7 +15,7 @@ import {
   videoUrl,
 } from '../../api/client';
 import { noAnswer, RequestFailed } from '../../api/problem';
-import { encodeMetadata, isWorthRetrying } from '../../video/transfer/upload-request';
+import { encodeMetadata, isWorthRetrying } from '../../video/file-sender/upload-request';
 import { Pieces } from './pieces';
 
 /** The server ends a recording after five minutes of silence, so a pause sends empty chunks. */

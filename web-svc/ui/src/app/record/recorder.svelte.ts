@@ -2,16 +2,16 @@
 
 import { changeVideo } from '../../api/client';
 import { explain, type Explanation } from '../../api/problem';
-import { regionalLocale } from '../../lib/format';
-import { navigation } from '../../lib/routing/navigation.svelte';
-import { watchPath } from '../../lib/routing/route';
+import { regionalLocale } from '../../utilities/format';
+import { navigation } from '../../utilities/routing/navigation.svelte';
+import { watchPath } from '../../utilities/routing/route';
 import { session } from '../../api/session.svelte';
-import { readChoice, saveChoice } from '../../lib/storage';
-import { toaster } from '../../lib/toast.svelte';
+import { readChoice, saveChoice } from '../../utilities/storage';
+import { toaster } from '../../utilities/toast.svelte';
 import { m } from '../../paraglide/messages';
-import { destinations } from '../upload/collect/destinations.svelte';
-import { VideoDraft } from '../upload/video-draft.svelte';
-import { keepScreenOn } from '../../video/transfer/wake-lock';
+import { destinations } from '../upload-page/collect/destinations.svelte';
+import { VideoDraft } from '../upload-page/video-draft.svelte';
+import { keepScreenOn } from '../../video/file-sender/wake-lock';
 import { Capture } from './capture/capture.svelte';
 import { explanation, type Device } from './capture/devices';
 import { hasStatus } from './live-upload.svelte';

@@ -6,7 +6,7 @@ import { RequestFailed } from '../../api/problem';
 import type { Visibility } from '../../api/video';
 import { hasStatus, type UploadEvents } from './live-upload.svelte';
 import { Pieces } from './pieces';
-import { isWorthRetrying } from '../../video/transfer/upload-request';
+import { isWorthRetrying } from '../../video/file-sender/upload-request';
 
 /** The server accepts about three slices per second. */
 const APART_MS = 350;

@@ -4,14 +4,14 @@
   import { overload } from '../../api/overload';
   import { explain } from '../../api/problem';
   import Notice from '../../components/feedback/Notice.svelte';
-  import { keepFocus } from '../../lib/keyboard/focus';
-  import { language } from '../../lib/language.svelte';
-  import { launch } from '../../lib/routing/launch';
-  import { isReachable } from '../../lib/load-code';
-  import { followLink, navigation } from '../../lib/routing/navigation.svelte';
-  import { loginPath, type Route } from '../../lib/routing/route';
+  import { keepFocus } from '../../utilities/keyboard/focus';
+  import { language } from '../../utilities/language.svelte';
+  import { launch } from '../../utilities/routing/launch';
+  import { isReachable } from '../../utilities/load-code';
+  import { followLink, navigation } from '../../utilities/routing/navigation.svelte';
+  import { loginPath, type Route } from '../../utilities/routing/route';
   import { isIsolated, session } from '../../api/session.svelte';
-  import { toaster } from '../../lib/toast.svelte';
+  import { toaster } from '../../utilities/toast.svelte';
   import { rememberLanguage } from '../../site/mail/remember-language';
   import { PAGES } from './pages';
   import { connection } from '../../api/offline/connection.svelte';
@@ -21,7 +21,7 @@
   import { recordingStatus } from '../record/recording-status.svelte';
   import Shell from './Shell.svelte';
   import { site } from '../../components/branding/site.svelte';
-  import { uploadStatus } from '../../video/transfer/upload-status.svelte';
+  import { uploadStatus } from '../../video/file-sender/upload-status.svelte';
   import { prepareCode, prepareFirstPage, prepareVideo } from '../watch/prepare';
 
   interface Props {

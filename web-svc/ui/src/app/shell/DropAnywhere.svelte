@@ -1,12 +1,12 @@
 <script lang="ts">
   import { Upload } from 'lucide';
   import Icon from '../../components/Icon.svelte';
-  import { loadOrExplain } from '../../lib/load-code';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { uploadPath } from '../../lib/routing/route';
+  import { loadOrExplain } from '../../utilities/load-code';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { uploadPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
-  import { takeDropped } from '../../video/transfer/dropped-files';
-  import { uploadStatus } from '../../video/transfer/upload-status.svelte';
+  import { takeDropped } from '../../video/file-sender/dropped-files';
+  import { uploadStatus } from '../../video/file-sender/upload-status.svelte';
 
   /** Browsers repeat `dragover` more often than this. They do not report every end of a drag. */
   const OVER_MS = 700;
@@ -40,7 +40,7 @@
     const readFiles = takeDropped(event.dataTransfer);
     const { route } = navigation;
     const collection = route.page === 'upload' || route.page === 'record' ? route.collection : uploadStatus.destination?.id;
-    const code = await loadOrExplain(() => import('../upload/upload-queue.svelte'));
+    const code = await loadOrExplain(() => import('../upload-page/upload-queue.svelte'));
     if (!code) return;
     navigation.go(uploadPath(collection));
     await code.uploadQueue.add(readFiles(), collection);

@@ -1,6 +1,6 @@
 <!-- Links to the other pages of the same entry in the sidebar. -->
 <script lang="ts">
-  import type { Route } from '../../lib/routing/route';
+  import type { Route } from '../../utilities/routing/route';
   import { places } from './places';
 
   const { page }: { page: Route['page'] } = $props();

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import type { Route } from '../../lib/routing/route';
+  import type { Route } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import { session } from '../../api/session.svelte';
   import LegalLink from '../../components/branding/LegalLink.svelte';

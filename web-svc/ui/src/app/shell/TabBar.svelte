@@ -1,10 +1,10 @@
 <script lang="ts">
   import Icon from '../../components/Icon.svelte';
-  import { formatPercent } from '../../lib/format';
-  import { navigation } from '../../lib/routing/navigation.svelte';
+  import { formatPercent } from '../../utilities/format';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
-  import { uploadStatus } from '../../video/transfer/upload-status.svelte';
+  import { uploadStatus } from '../../video/file-sender/upload-status.svelte';
   import { currentPlace, places } from './places';
 
   // Upload is in the middle, where thumbs reach it.

@@ -2,7 +2,7 @@
 
 import type { Component } from 'svelte';
 import Home from '../home/Home.svelte';
-import type { Route } from '../../lib/routing/route';
+import type { Route } from '../../utilities/routing/route';
 
 type PropsOf<Name extends Route['page']> = Omit<Extract<Route, { page: Name }>, 'page'>;
 type Loader<Name extends Route['page']> = () => Promise<{ default: Component<PropsOf<Name>> }>;
@@ -24,7 +24,7 @@ export const PAGES: { [Name in Route['page']]: Loader<Name> } = {
   edit: () => import('../edit/Edit.svelte'),
   cut: () => import('../cut/Cut.svelte'),
   statistics: () => import('../../library/statistics/Statistics.svelte'),
-  upload: () => import('../upload/Upload.svelte'),
+  upload: () => import('../upload-page/Upload.svelte'),
   record: () => import('../record/Record.svelte'),
   streams: () => import('../../library/live/streams/Streams.svelte'),
   stream: () => import('../../library/live/streams/StreamSetup.svelte'),

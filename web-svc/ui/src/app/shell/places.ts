@@ -14,7 +14,7 @@ import {
   SlidersHorizontal,
   type IconNode,
 } from 'lucide';
-import type { Route } from '../../lib/routing/route';
+import type { Route } from '../../utilities/routing/route';
 import { session } from '../../api/session.svelte';
 import { m } from '../../paraglide/messages';
 import { isUsed } from './used-places.svelte';

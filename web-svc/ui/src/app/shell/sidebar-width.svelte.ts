@@ -1,7 +1,7 @@
 /** The width of the sidebar: wide, or a rail with small labels. */
 
-import { navigation } from '../../lib/routing/navigation.svelte';
-import { readChoice, saveChoice } from '../../lib/storage';
+import { navigation } from '../../utilities/routing/navigation.svelte';
+import { readChoice, saveChoice } from '../../utilities/storage';
 
 const KEY = 'sidebar';
 

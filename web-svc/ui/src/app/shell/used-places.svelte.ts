@@ -1,9 +1,9 @@
 /** Finds out if the person has streams or open questions. Until then, the sidebar has no entries for them. */
 
 import { api, bodyOf } from '../../api/operations';
-import type { Route } from '../../lib/routing/route';
+import type { Route } from '../../utilities/routing/route';
 import { session } from '../../api/session.svelte';
-import { readChoice, saveChoice } from '../../lib/storage';
+import { readChoice, saveChoice } from '../../utilities/storage';
 
 type Optional = 'streams' | 'questions';
 

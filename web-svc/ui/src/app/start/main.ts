@@ -1,7 +1,7 @@
 import { mount } from 'svelte';
 import App from '../shell/App.svelte';
-import { language } from '../../lib/language.svelte';
-import { JOIN_PATH } from '../../lib/routing/route';
+import { language } from '../../utilities/language.svelte';
+import { JOIN_PATH } from '../../utilities/routing/route';
 import { site } from '../../components/branding/site.svelte';
 import '../../components/styles/tokens.css';
 import '../../components/styles/base.css';

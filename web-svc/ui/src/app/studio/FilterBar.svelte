@@ -3,8 +3,8 @@
   import { AUDIENCES, audienceName } from '../../api/library/audiences';
   import type { Visibility } from '../../api/video';
   import ChoiceChip from '../../components/fields/ChoiceChip.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { studioPath, type StudioFilters } from '../../lib/routing/route';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { studioPath, type StudioFilters } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import type { OwnVideos } from './own-videos';
 

@@ -28,11 +28,11 @@
   import SelectionBar, { type SelectionAction } from '../../components/SelectionBar.svelte';
   import { studioQuery } from '../../video/lists/list-queries';
   import { VideoList } from '../../video/lists/video-list.svelte';
-  import { focusedField, navigation } from '../../lib/routing/navigation.svelte';
-  import { studioPath, type StudioFilters } from '../../lib/routing/route';
-  import { Selection } from '../../lib/selection.svelte';
+  import { focusedField, navigation } from '../../utilities/routing/navigation.svelte';
+  import { studioPath, type StudioFilters } from '../../utilities/routing/route';
+  import { Selection } from '../../utilities/selection.svelte';
   import { session } from '../../api/session.svelte';
-  import { toaster } from '../../lib/toast.svelte';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import FilterBar from './FilterBar.svelte';
   import { getOwnVideos, isByRecording, sectionsOf, type OwnVideos } from './own-videos';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { StudioFilters } from '../../lib/routing/route';
+  import type { StudioFilters } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import Gate from '../../components/feedback/Gate.svelte';

@@ -6,8 +6,8 @@
   import TagsField from '../../components/fields/TagsField.svelte';
   import TimeField from '../../components/fields/TimeField.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatBytes } from '../../lib/format';
-  import { cutPath, editPath, watchPath } from '../../lib/routing/route';
+  import { formatBytes } from '../../utilities/format';
+  import { cutPath, editPath, watchPath } from '../../utilities/routing/route';
   import { connection } from '../../api/offline/connection.svelte';
   import { forgetDetails, keepDetails, unsentDetails } from '../../api/offline/unsent-details';
   import { m } from '../../paraglide/messages';

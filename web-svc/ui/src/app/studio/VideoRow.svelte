@@ -8,8 +8,8 @@
   import Thumbnail from '../../video/cards/Thumbnail.svelte';
   import Icon from '../../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../../components/menu/Menu.svelte';
-  import { formatAbout, formatAgo, formatBytes, formatVideoDate } from '../../lib/format';
-  import { watchPath } from '../../lib/routing/route';
+  import { formatAbout, formatAgo, formatBytes, formatVideoDate } from '../../utilities/format';
+  import { watchPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import { widestVisibility } from '../../video/audience/reach';
   import { whoCanWatch } from '../../video/audience/who-can-watch';

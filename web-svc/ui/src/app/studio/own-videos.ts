@@ -3,8 +3,8 @@
 import { api, bodyOf } from '../../api/operations';
 import type { components } from '../../api/schema';
 import { dateOf, type Video } from '../../api/video';
-import { formatMonth } from '../../lib/format';
-import type { StudioFilters } from '../../lib/routing/route';
+import { formatMonth } from '../../utilities/format';
+import type { StudioFilters } from '../../utilities/routing/route';
 
 export type OwnVideos = components['schemas']['OwnVideos'];
 

@@ -8,7 +8,7 @@ import { canTranscribe, startTranscription } from '../../api/captions/transcript
 import { isTranscribing, type SharedWith, type Video, type VideoPatch } from '../../api/video';
 import type { VideoList } from '../../video/lists/video-list.svelte';
 import { session } from '../../api/session.svelte';
-import { toaster } from '../../lib/toast.svelte';
+import { toaster } from '../../utilities/toast.svelte';
 import { m } from '../../paraglide/messages';
 
 /** The server's limit for the videos of one ZIP file. */

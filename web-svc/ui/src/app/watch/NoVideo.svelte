@@ -2,8 +2,8 @@
   import { Lock, VideoOff } from 'lucide';
   import { session } from '../../api/session.svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { loginPath } from '../../lib/routing/route';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { loginPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
 </script>
 

@@ -2,7 +2,7 @@
   import { onMount } from 'svelte';
   import { session } from '../../api/session.svelte';
   import { pageTitle } from '../../components/branding/site.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
   import { m } from '../../paraglide/messages';
   import NoVideo from './NoVideo.svelte';
 

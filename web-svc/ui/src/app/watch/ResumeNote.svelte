@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { formatDuration } from '../../lib/format';
+  import { formatDuration } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
   import type { PlayerState } from '../../video/player/player-state.svelte';
 

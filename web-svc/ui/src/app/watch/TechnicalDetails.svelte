@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Video } from '../../api/video';
   import Dialog from '../../components/Dialog.svelte';
-  import { formatBitrate, formatBytes, formatDate, formatPercent } from '../../lib/format';
+  import { formatBitrate, formatBytes, formatDate, formatPercent } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
 
   interface Props {

@@ -5,12 +5,12 @@
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
-  import { launch } from '../../lib/routing/launch';
-  import { loadOrExplain } from '../../lib/load-code';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { gently } from '../../lib/routing/scroll';
+  import { launch } from '../../utilities/routing/launch';
+  import { loadOrExplain } from '../../utilities/load-code';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { gently } from '../../utilities/routing/scroll';
   import { session } from '../../api/session.svelte';
-  import { readChoice, saveChoice } from '../../lib/storage';
+  import { readChoice, saveChoice } from '../../utilities/storage';
   import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import { guessedRate_bps } from '../../video/player/adaptation/clues';

@@ -2,8 +2,8 @@
 
 import { getVideo, whenVideoChanges, type TaggedVideo } from '../../api/client';
 import type { Video } from '../../api/video';
-import { launch } from '../../lib/routing/launch';
-import { cutPath, editPath, parseRoute, type Route } from '../../lib/routing/route';
+import { launch } from '../../utilities/routing/launch';
+import { cutPath, editPath, parseRoute, type Route } from '../../utilities/routing/route';
 import { session } from '../../api/session.svelte';
 import type { PreparedPlayer } from '../../video/player/engine';
 import { requestFirstFiles } from '../../video/player/network/first-files';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { launch } from '../../lib/routing/launch';
+  import { launch } from '../../utilities/routing/launch';
   import { m } from '../../paraglide/messages';
   import { site } from './site.svelte';
 </script>

@@ -2,8 +2,8 @@
   import { Lock, ShieldCheck, WifiOff } from 'lucide';
   import type { Snippet } from 'svelte';
   import EmptyState from './EmptyState.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { loginPath } from '../../lib/routing/route';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { loginPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
 

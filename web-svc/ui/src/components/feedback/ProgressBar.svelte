@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { clampShare } from '../../lib/format';
+  import { clampShare } from '../../utilities/format';
 
   interface Props {
     label: string;

@@ -1,7 +1,7 @@
 <script lang="ts">
-  import { revealFocus } from '../../lib/keyboard/focus';
-  import { openDialog, tell } from '../../lib/tell';
-  import { toaster, type Toast } from '../../lib/toast.svelte';
+  import { revealFocus } from '../../utilities/keyboard/focus';
+  import { openDialog, tell } from '../../utilities/tell';
+  import { toaster, type Toast } from '../../utilities/toast.svelte';
   import Undo from './Undo.svelte';
   import { connection } from '../../api/offline/connection.svelte';
   import { m } from '../../paraglide/messages';

@@ -7,7 +7,7 @@
   import { X } from 'lucide';
   import { onMount } from 'svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import type { Toast } from '../../lib/toast.svelte';
+  import type { Toast } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import Icon from '../Icon.svelte';
 

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { Check, Copy, type IconNode } from 'lucide';
-  import { copyText } from '../../lib/clipboard';
+  import { copyText } from '../../utilities/clipboard';
   import { m } from '../../paraglide/messages';
   import Icon from '../Icon.svelte';
 

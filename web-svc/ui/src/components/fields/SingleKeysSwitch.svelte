@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { singleKeys } from '../../lib/keyboard/single-keys.svelte';
+  import { singleKeys } from '../../utilities/keyboard/single-keys.svelte';
   import { m } from '../../paraglide/messages';
 
   const hintId = $props.id();

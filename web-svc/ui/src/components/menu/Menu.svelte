@@ -18,7 +18,7 @@
 
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { loadOrExplain } from '../../lib/load-code';
+  import { loadOrExplain } from '../../utilities/load-code';
 
   interface Props {
     /** The accessible name of the button and of the menu. */

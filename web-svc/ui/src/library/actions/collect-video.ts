@@ -5,9 +5,9 @@ import { announce, getVideo } from '../../api/client';
 import { getSaved, placeVideos, removeEntry, type Collection } from '../../api/library/collections';
 import { explain } from '../../api/problem';
 import type { Video } from '../../api/video';
-import { navigation } from '../../lib/routing/navigation.svelte';
-import { collectionPath, savedPath } from '../../lib/routing/route';
-import { toaster } from '../../lib/toast.svelte';
+import { navigation } from '../../utilities/routing/navigation.svelte';
+import { collectionPath, savedPath } from '../../utilities/routing/route';
+import { toaster } from '../../utilities/toast.svelte';
 import { m } from '../../paraglide/messages';
 import MoveToCollection from './MoveToCollection.svelte';
 

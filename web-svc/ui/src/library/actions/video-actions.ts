@@ -6,11 +6,11 @@ import { cancelUpload, deleteVideo, restoreVideo } from '../../api/client';
 import { explain } from '../../api/problem';
 import { canBeCut, type Video } from '../../api/video';
 import type { MenuEntry } from '../../components/menu/Menu.svelte';
-import { launch } from '../../lib/routing/launch';
-import { loadOrExplain } from '../../lib/load-code';
-import { cutPath, editPath, statisticsPath } from '../../lib/routing/route';
+import { launch } from '../../utilities/routing/launch';
+import { loadOrExplain } from '../../utilities/load-code';
+import { cutPath, editPath, statisticsPath } from '../../utilities/routing/route';
 import { session } from '../../api/session.svelte';
-import { toaster } from '../../lib/toast.svelte';
+import { toaster } from '../../utilities/toast.svelte';
 import { m } from '../../paraglide/messages';
 import { copyLink, shareVideo } from '../sharing/share-video';
 

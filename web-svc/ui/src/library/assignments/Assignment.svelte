@@ -12,9 +12,9 @@
   import Notice from '../../components/feedback/Notice.svelte';
   import QrCode from '../../components/QrCode.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatQuota } from '../../lib/format';
+  import { formatQuota } from '../../utilities/format';
   import { session } from '../../api/session.svelte';
-  import { toaster } from '../../lib/toast.svelte';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import { describeDate, titleOf } from './assignment-texts';
   import AssignmentForm from './AssignmentForm.svelte';

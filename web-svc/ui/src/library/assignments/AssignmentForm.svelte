@@ -7,7 +7,7 @@
   import Notice from '../../components/feedback/Notice.svelte';
   import { fromFieldTime, toFieldTime } from '../../components/fields/local-time';
   import { Attempt } from '../../api/attempt.svelte';
-  import { bytesToGigabytes, gigabytesToBytes } from '../../lib/format';
+  import { bytesToGigabytes, gigabytesToBytes } from '../../utilities/format';
   import { session } from '../../api/session.svelte';
   import { connection } from '../../api/offline/connection.svelte';
   import { keepFields } from '../../api/offline/drafts.svelte';

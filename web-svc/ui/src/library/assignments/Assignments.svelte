@@ -6,7 +6,7 @@
   import { isAhead } from '../../api/video';
   import type { OpenCollection } from '../collections/open-collection.svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
-  import { repeat } from '../../lib/repeat';
+  import { repeat } from '../../utilities/repeat';
   import { m } from '../../paraglide/messages';
   import Assignment from './Assignment.svelte';
   import { byDate, titleOf } from './assignment-texts';

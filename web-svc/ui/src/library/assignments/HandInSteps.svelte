@@ -4,7 +4,7 @@
   import { listHandIns } from '../../api/library/collections';
   import type { Video } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
-  import { deskPath, watchPath } from '../../lib/routing/route';
+  import { deskPath, watchPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import { LatestAnswer } from './latest-answer.svelte';
 

@@ -10,7 +10,7 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { watchPath } from '../../lib/routing/route';
+  import { watchPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import { whoCanWatch } from '../../video/audience/who-can-watch';
   import { LatestAnswer } from './latest-answer.svelte';

@@ -3,7 +3,7 @@
   import { listMissingHandIns, type Collection, type MissingHandIns } from '../../api/library/collections';
   import Notice from '../../components/feedback/Notice.svelte';
   import ProgressBar from '../../components/feedback/ProgressBar.svelte';
-  import { formatList } from '../../lib/format';
+  import { formatList } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
   import MissingPeople from '../statistics/attendance/MissingPeople.svelte';
   import Remind from '../statistics/attendance/Remind.svelte';

@@ -2,7 +2,7 @@
 
 import type { HandInLink } from '../../api/library/collections';
 import { isAhead } from '../../api/video';
-import { formatMoment } from '../../lib/format';
+import { formatMoment } from '../../utilities/format';
 import { m } from '../../paraglide/messages';
 
 export function titleOf({ name }: Pick<HandInLink, 'name'>): string {

@@ -7,7 +7,7 @@
   import Notice from '../../components/feedback/Notice.svelte';
   import ProgressBar from '../../components/feedback/ProgressBar.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatPercent, regionalLocale } from '../../lib/format';
+  import { formatPercent, regionalLocale } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
 
   interface Props {

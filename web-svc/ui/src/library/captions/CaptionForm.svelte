@@ -4,7 +4,7 @@
   import { explain, RequestFailed, type Explanation } from '../../api/problem';
   import { inLanguage, languageOfFile, languages, languageName } from '../../api/captions/caption-names';
   import { captionWarnings } from '../../api/captions/caption-warnings';
-  import { formatBytes } from '../../lib/format';
+  import { formatBytes } from '../../utilities/format';
   import { Attempt } from '../../api/attempt.svelte';
   import { m } from '../../paraglide/messages';
   import { CAPTION_BYTES_MAX, LABEL_CHARS_MAX, textsOf, type Caption, type TextKind, type Video } from '../../api/video';

@@ -8,7 +8,7 @@
   import Menu from '../../components/menu/Menu.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { toaster } from '../../lib/toast.svelte';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import type { WatchedVideo } from '../../video/details/watched-video.svelte';
   import { correctCaptions } from './correct-captions';

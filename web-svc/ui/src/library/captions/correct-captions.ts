@@ -1,5 +1,5 @@
 import type { Caption, TextKind, Video } from '../../api/video';
-import { loadOrExplain } from '../../lib/load-code';
+import { loadOrExplain } from '../../utilities/load-code';
 
 export interface Correction {
   /** The id of the video. */

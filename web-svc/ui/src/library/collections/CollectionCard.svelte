@@ -2,8 +2,8 @@
   import type { Collection } from '../../api/library/collections';
   import { isAhead } from '../../api/video';
   import CardAudience from '../../video/cards/CardAudience.svelte';
-  import { formatDate, formatMoment } from '../../lib/format';
-  import { collectionPath } from '../../lib/routing/route';
+  import { formatDate, formatMoment } from '../../utilities/format';
+  import { collectionPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import Cover from './Cover.svelte';
   import { describeDeletion, isDeletionNear } from './ends/deletion';

@@ -7,8 +7,8 @@
   import SkeletonCards from '../../video/cards/SkeletonCards.svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { collectionPath } from '../../lib/routing/route';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { collectionPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import { pageTitle } from '../../components/branding/site.svelte';

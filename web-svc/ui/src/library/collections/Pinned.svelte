@@ -3,8 +3,8 @@
   import { onMount } from 'svelte';
   import { coverUrl } from '../../api/library/collections';
   import Icon from '../../components/Icon.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { collectionPath } from '../../lib/routing/route';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { collectionPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import { pins } from './pins.svelte';
 

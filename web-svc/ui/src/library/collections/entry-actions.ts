@@ -14,7 +14,7 @@ import { explain } from '../../api/problem';
 import { isLentTo, pendingEdit, type Video } from '../../api/video';
 import { removeWithUndo, type CardList } from '../actions/video-actions';
 import type { MenuEntry } from '../../components/menu/Menu.svelte';
-import { toaster } from '../../lib/toast.svelte';
+import { toaster } from '../../utilities/toast.svelte';
 import { m } from '../../paraglide/messages';
 import { awaitsRelease } from '../../video/audience/reach';
 import type { OpenCollection } from './open-collection.svelte';

@@ -4,7 +4,7 @@
   import { COMMENT_CHARS_MAX } from '../../api/library/comments';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { usesKeyboard } from '../../lib/keyboard/focus';
+  import { usesKeyboard } from '../../utilities/keyboard/focus';
   import { connection } from '../../api/offline/connection.svelte';
   import { session } from '../../api/session.svelte';
   import { isOwnerSignedIn } from '../../api/offline/kept-work';

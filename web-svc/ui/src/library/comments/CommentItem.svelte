@@ -8,9 +8,9 @@
   import Menu, { type MenuEntry } from '../../components/menu/Menu.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatAgo, formatDuration, formatMoment } from '../../lib/format';
-  import { inCourse } from '../../lib/routing/launch';
-  import { tell } from '../../lib/tell';
+  import { formatAgo, formatDuration, formatMoment } from '../../utilities/format';
+  import { inCourse } from '../../utilities/routing/launch';
+  import { tell } from '../../utilities/tell';
   import { keepDraft } from '../../api/offline/drafts.svelte';
   import { m } from '../../paraglide/messages';
   import { splitDescription } from '../../video/details/description-parts';

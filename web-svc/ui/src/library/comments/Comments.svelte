@@ -11,9 +11,9 @@
   import Menu, { type MenuEntry } from '../../components/menu/Menu.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { repeat } from '../../lib/repeat';
+  import { repeat } from '../../utilities/repeat';
   import { session } from '../../api/session.svelte';
-  import { tell } from '../../lib/tell';
+  import { tell } from '../../utilities/tell';
   import { connection } from '../../api/offline/connection.svelte';
   import { m } from '../../paraglide/messages';
   import type { PlayerState } from '../../video/player/player-state.svelte';

@@ -5,9 +5,9 @@
   import { isConflict } from '../../api/problem';
   import { loadedGenerations, type Video } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
-  import { formatDuration } from '../../lib/format';
-  import { tell } from '../../lib/tell';
-  import { toaster } from '../../lib/toast.svelte';
+  import { formatDuration } from '../../utilities/format';
+  import { tell } from '../../utilities/tell';
+  import { toaster } from '../../utilities/toast.svelte';
   import { keepDraft } from '../../api/offline/drafts.svelte';
   import { m } from '../../paraglide/messages';
   import type { PlayerState } from '../../video/player/player-state.svelte';

@@ -6,8 +6,8 @@
   import { removeWithUndo } from '../actions/video-actions';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
-  import { formatAgo, formatDuration } from '../../lib/format';
-  import { commentPath } from '../../lib/routing/route';
+  import { formatAgo, formatDuration } from '../../utilities/format';
+  import { commentPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
 
   const { questions }: { questions: PagedList<OpenQuestion> } = $props();

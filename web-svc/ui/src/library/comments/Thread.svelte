@@ -1,6 +1,6 @@
 <script lang="ts">
   import { addComment, type Comment } from '../../api/library/comments';
-  import { tell } from '../../lib/tell';
+  import { tell } from '../../utilities/tell';
   import { keepDraft } from '../../api/offline/drafts.svelte';
   import { m } from '../../paraglide/messages';
   import { authorOf } from './comment-author';

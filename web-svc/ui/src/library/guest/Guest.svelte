@@ -3,8 +3,8 @@
   import { isPlayable } from '../../api/video';
   import Clamp from '../../components/Clamp.svelte';
   import Icon from '../../components/Icon.svelte';
-  import { formatDate } from '../../lib/format';
-  import { followRenewed } from '../../lib/routing/navigation.svelte';
+  import { formatDate } from '../../utilities/format';
+  import { followRenewed } from '../../utilities/routing/navigation.svelte';
   import { m } from '../../paraglide/messages';
   import LazyPlayer from '../../video/player/LazyPlayer.svelte';
   import { PlayerState } from '../../video/player/player-state.svelte';

@@ -3,9 +3,9 @@
   import { untrack } from 'svelte';
   import Thumbnail from '../../video/cards/Thumbnail.svelte';
   import Icon from '../../components/Icon.svelte';
-  import { formatDate, formatVideoDate } from '../../lib/format';
-  import { followRenewed, navigation } from '../../lib/routing/navigation.svelte';
-  import { guestCollectionPath } from '../../lib/routing/route';
+  import { formatDate, formatVideoDate } from '../../utilities/format';
+  import { followRenewed, navigation } from '../../utilities/routing/navigation.svelte';
+  import { guestCollectionPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import { pageTitle, site } from '../../components/branding/site.svelte';
   import Description from '../../video/details/Description.svelte';

@@ -3,7 +3,7 @@
   import { onMount, type Snippet } from 'svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
-  import { loginPath } from '../../lib/routing/route';
+  import { loginPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';

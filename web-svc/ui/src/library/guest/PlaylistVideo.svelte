@@ -2,7 +2,7 @@
   import { Download } from 'lucide';
   import { isPlayable, type Video } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
-  import { followRenewed } from '../../lib/routing/navigation.svelte';
+  import { followRenewed } from '../../utilities/routing/navigation.svelte';
   import { m } from '../../paraglide/messages';
   import LazyPlayer from '../../video/player/LazyPlayer.svelte';
   import { PlayerState } from '../../video/player/player-state.svelte';

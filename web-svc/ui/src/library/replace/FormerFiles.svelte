@@ -7,9 +7,9 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatBytes, formatDate } from '../../lib/format';
-  import { tell } from '../../lib/tell';
-  import { toaster } from '../../lib/toast.svelte';
+  import { formatBytes, formatDate } from '../../utilities/format';
+  import { tell } from '../../utilities/tell';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
 
   interface Props {

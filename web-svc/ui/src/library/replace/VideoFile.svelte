@@ -7,10 +7,10 @@
   import Notice from '../../components/feedback/Notice.svelte';
   import ProgressBar from '../../components/feedback/ProgressBar.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatBytes, formatBytesOf } from '../../lib/format';
-  import { launch } from '../../lib/routing/launch';
-  import { cutPath } from '../../lib/routing/route';
-  import { tell } from '../../lib/tell';
+  import { formatBytes, formatBytesOf } from '../../utilities/format';
+  import { launch } from '../../utilities/routing/launch';
+  import { cutPath } from '../../utilities/routing/route';
+  import { tell } from '../../utilities/tell';
   import { m } from '../../paraglide/messages';
   import PendingEdit from '../../video/status/PendingEdit.svelte';
   import { renewOpenVideo, type WatchedVideo } from '../../video/details/watched-video.svelte';

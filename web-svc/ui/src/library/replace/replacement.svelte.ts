@@ -3,10 +3,10 @@
 import { SvelteMap } from 'svelte/reactivity';
 import { deleteUpload } from '../../api/client';
 import type { Explanation } from '../../api/problem';
-import { toaster } from '../../lib/toast.svelte';
+import { toaster } from '../../utilities/toast.svelte';
 import { m } from '../../paraglide/messages';
-import { createUpload, explainSetback, explainUpload, sendFile, type Transfer } from '../../video/transfer/upload-request';
-import { keepScreenOn } from '../../video/transfer/wake-lock';
+import { createUpload, explainSetback, explainUpload, sendFile, type Transfer } from '../../video/file-sender/upload-request';
+import { keepScreenOn } from '../../video/file-sender/wake-lock';
 
 /** The running and the failed uploads, by the id of the video that they replace. */
 export const replacements = new SvelteMap<string, Replacement>();

@@ -9,8 +9,8 @@
   import Icon from '../../components/Icon.svelte';
   import Menu from '../../components/menu/Menu.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatDuration, formatVideoDate } from '../../lib/format';
-  import { watchPath } from '../../lib/routing/route';
+  import { formatDuration, formatVideoDate } from '../../utilities/format';
+  import { watchPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import { hitsOf } from './hits';

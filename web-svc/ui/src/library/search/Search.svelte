@@ -5,8 +5,8 @@
   import { EntryList } from '../../video/lists/entry-list';
   import LoadMore from '../../video/lists/LoadMore.svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { searchPath, type SearchFilters } from '../../lib/routing/route';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { searchPath, type SearchFilters } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import { pageTitle } from '../../components/branding/site.svelte';

@@ -1,8 +1,8 @@
 <script lang="ts">
   import { listAll, listCollections } from '../../api/library/collections';
   import ChoiceChip from '../../components/fields/ChoiceChip.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { searchPath, type SearchFilters } from '../../lib/routing/route';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { searchPath, type SearchFilters } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
 

@@ -11,8 +11,8 @@
   import { thumbnailUrl } from '../../api/video';
   import { isTooLong, listHistory, searchVideos, type FoundVideo } from '../../api/library/watching';
   import Icon from '../../components/Icon.svelte';
-  import { formatDuration } from '../../lib/format';
-  import { searchPath, watchPath } from '../../lib/routing/route';
+  import { formatDuration } from '../../utilities/format';
+  import { searchPath, watchPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import { hitsOf, type Hit } from './hits';

@@ -1,7 +1,7 @@
 /** The places in a video that a search has found, with marks on the words that the server has matched. */
 
 import type { FoundVideo, Sentence } from '../../api/library/watching';
-import { watchPath } from '../../lib/routing/route';
+import { watchPath } from '../../utilities/routing/route';
 import { markMatched, textFilter, type Part } from './marked-words';
 
 export interface Hit {

@@ -1,7 +1,7 @@
 /** The recent searches in this browser. Each person has a separate list, because people share computers. */
 
 import { session } from '../../api/session.svelte';
-import { readChoice, saveChoice } from '../../lib/storage';
+import { readChoice, saveChoice } from '../../utilities/storage';
 
 const SEARCHES_MAX = 5;
 

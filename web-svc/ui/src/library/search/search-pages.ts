@@ -2,7 +2,7 @@
 
 import { searchVideos, type FoundVideo } from '../../api/library/watching';
 import type { Page } from '../../video/lists/video-pages';
-import type { SearchFilters } from '../../lib/routing/route';
+import type { SearchFilters } from '../../utilities/routing/route';
 
 const PAGE_VIDEOS = 24;
 /** Some filters are applied here, so more videos are loaded than shown. */

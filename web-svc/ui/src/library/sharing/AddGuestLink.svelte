@@ -6,7 +6,7 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { copyText } from '../../lib/clipboard';
+  import { copyText } from '../../utilities/clipboard';
   import { m } from '../../paraglide/messages';
   import type { ShareLinks } from './share-links.svelte';
 

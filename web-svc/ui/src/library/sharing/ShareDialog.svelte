@@ -6,8 +6,8 @@
   import VideoLoans from './VideoLoans.svelte';
   import Dialog from '../../components/Dialog.svelte';
   import Icon from '../../components/Icon.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { collectionPath, watchPath } from '../../lib/routing/route';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { collectionPath, watchPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import { AudienceChanges } from './audience-changes.svelte';
   import DownloadSwitch from './DownloadSwitch.svelte';

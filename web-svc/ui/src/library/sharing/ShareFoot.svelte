@@ -2,7 +2,7 @@
   import { CircleAlert, Link, Send } from 'lucide';
   import CopyButton from '../../components/fields/CopyButton.svelte';
   import Icon from '../../components/Icon.svelte';
-  import { formatDuration, parseDuration } from '../../lib/format';
+  import { formatDuration, parseDuration } from '../../utilities/format';
   import { session } from '../../api/session.svelte';
   import { OTHER_DEVICES_GUIDE } from './share-video';
   import { m } from '../../paraglide/messages';

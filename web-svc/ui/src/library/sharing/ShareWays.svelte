@@ -3,7 +3,7 @@
   import { onDestroy, type Snippet } from 'svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import Undo from '../../components/feedback/Undo.svelte';
-  import { toaster } from '../../lib/toast.svelte';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import Audience from '../../video/audience/Audience.svelte';
   import type { AudienceChanges } from './audience-changes.svelte';

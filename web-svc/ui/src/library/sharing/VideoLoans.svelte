@@ -4,7 +4,7 @@
   import { isAhead, type Video } from '../../api/video';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatDate } from '../../lib/format';
+  import { formatDate } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
 
   interface Props {

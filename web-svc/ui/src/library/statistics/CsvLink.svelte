@@ -5,9 +5,9 @@
   import { PATIENCE_MS } from '../../api/operations';
   import { explain } from '../../api/problem';
   import Icon from '../../components/Icon.svelte';
-  import { launch } from '../../lib/routing/launch';
-  import { saveText } from '../../lib/save-text';
-  import { toaster } from '../../lib/toast.svelte';
+  import { launch } from '../../utilities/routing/launch';
+  import { saveText } from '../../utilities/save-text';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import { csvSeparator } from './figures';
 

@@ -1,7 +1,7 @@
 <!-- The curve over a video, with its chapters. For a collection, the videos follow each other like chapters. -->
 <script lang="ts">
-  import { formatDuration } from '../../lib/format';
-  import { watchPath } from '../../lib/routing/route';
+  import { formatDuration } from '../../utilities/format';
+  import { watchPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import { chaptersOf, formatShare, type Statistics } from './figures';
   import Plot from './Plot.svelte';

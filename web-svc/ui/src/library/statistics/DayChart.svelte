@@ -1,6 +1,6 @@
 <!-- The views or the time watched per day, as bars. -->
 <script lang="ts">
-  import { formatNumber } from '../../lib/format';
+  import { formatNumber } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
   import { barsOf, formatPeriod, formatWatched, type Span, type Statistics } from './figures';
   import Plot from './Plot.svelte';

@@ -9,8 +9,8 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatDuration, formatNumber } from '../../lib/format';
-  import { collectionPath, statisticsPath, watchPath } from '../../lib/routing/route';
+  import { formatDuration, formatNumber } from '../../utilities/format';
+  import { collectionPath, statisticsPath, watchPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';

@@ -1,7 +1,7 @@
 /** Turns statistics into the bars, the chapters and the texts of their page. */
 
 import type { components } from '../../api/schema';
-import { formatRough, regionalLocale } from '../../lib/format';
+import { formatRough, regionalLocale } from '../../utilities/format';
 
 export type Statistics = components['schemas']['Statistics'];
 type Period = Statistics['days'][number];

@@ -2,7 +2,7 @@
   import { changeUser, explainPasswordChange, type User } from '../../api/accounts/accounts';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { toaster } from '../../lib/toast.svelte';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import PasswordField from '../../components/fields/PasswordField.svelte';
 

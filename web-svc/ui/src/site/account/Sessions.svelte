@@ -4,8 +4,8 @@
   import Dialog from '../../components/Dialog.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatDate } from '../../lib/format';
-  import { tell } from '../../lib/tell';
+  import { formatDate } from '../../utilities/format';
+  import { tell } from '../../utilities/tell';
   import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import { deviceName } from './device-name';

@@ -6,8 +6,8 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatDate } from '../../lib/format';
-  import { tell } from '../../lib/tell';
+  import { formatDate } from '../../utilities/format';
+  import { tell } from '../../utilities/tell';
   import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import AddToken from './AddToken.svelte';

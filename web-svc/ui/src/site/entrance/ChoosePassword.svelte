@@ -7,8 +7,8 @@
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { loginPath } from '../../lib/routing/route';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { loginPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';

@@ -6,8 +6,8 @@
   import { explainJoining, findFreeName, type InvitationView } from '../../api/accounts/invitations';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatList } from '../../lib/format';
-  import { navigation } from '../../lib/routing/navigation.svelte';
+  import { formatList } from '../../utilities/format';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import Entrance from './Entrance.svelte';

@@ -5,8 +5,8 @@
   import { needsCode } from '../../api/accounts/second-factor';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import type { ProviderProblem } from '../../lib/routing/route';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import type { ProviderProblem } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import ForgotPassword from '../mail/ForgotPassword.svelte';
   import { m } from '../../paraglide/messages';

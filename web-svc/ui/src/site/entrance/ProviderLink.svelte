@@ -1,7 +1,7 @@
 <script lang="ts">
   import { LogIn } from 'lucide';
   import Icon from '../../components/Icon.svelte';
-  import { providerPath } from '../../lib/routing/route';
+  import { providerPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
 

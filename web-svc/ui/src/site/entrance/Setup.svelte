@@ -4,8 +4,8 @@
   import { setupToken } from '../../api/accounts/accounts';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
-  import { loginPath } from '../../lib/routing/route';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { loginPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import { pageTitle, site } from '../../components/branding/site.svelte';

@@ -2,8 +2,8 @@
 <script lang="ts">
   import { explain } from '../../api/problem';
   import Notice from '../../components/feedback/Notice.svelte';
-  import { language } from '../../lib/language.svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
+  import { language } from '../../utilities/language.svelte';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
   import { m } from '../../paraglide/messages';
   import Unknown from '../../components/feedback/Unknown.svelte';
   import Article from './Article.svelte';

@@ -1,6 +1,6 @@
 /** Carries the token of a launch from its frame to a window of this site. It must never enter an address. */
 
-import { launch } from '../../lib/routing/launch';
+import { launch } from '../../utilities/routing/launch';
 
 type Message = { subject: 'launch.ready' | 'launch.done' } | { subject: 'launch.token'; token: string };
 

@@ -2,7 +2,7 @@
   import { api, bodyOf } from '../../api/operations';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { toaster } from '../../lib/toast.svelte';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import type { Health } from './health.svelte';
   import { formatMoment } from './verdict-texts';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { formatAgo, formatBytes, formatDate, regionalLocale } from '../../lib/format';
+  import { formatAgo, formatBytes, formatDate, regionalLocale } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
   import type { Health } from './health.svelte';
 

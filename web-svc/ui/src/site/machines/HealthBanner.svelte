@@ -1,6 +1,6 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { navigation } from '../../lib/routing/navigation.svelte';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
   import { health, needsAttention } from './health.svelte';
 
   /** The page and its pictures load first. */

@@ -2,7 +2,7 @@
   import { Check, Ellipsis, Hand, HardDrive, LogOut, Pencil, Server, ServerOff, TriangleAlert } from 'lucide';
   import Icon from '../../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../../components/menu/Menu.svelte';
-  import { formatBytes } from '../../lib/format';
+  import { formatBytes } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
   import { removalsOf, type Removal } from './changes/machine-changes';
   import MachineDetails from './changes/MachineDetails.svelte';

@@ -2,8 +2,8 @@
 <script lang="ts">
   import { api, bodyOf } from '../../api/operations';
   import type { components } from '../../api/schema';
-  import { formatNumber, regionalLocale } from '../../lib/format';
-  import { repeat } from '../../lib/repeat';
+  import { formatNumber, regionalLocale } from '../../utilities/format';
+  import { repeat } from '../../utilities/repeat';
   import Plot from '../../library/statistics/Plot.svelte';
   import { m } from '../../paraglide/messages';
 

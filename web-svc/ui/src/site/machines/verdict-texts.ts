@@ -1,7 +1,7 @@
 /** Translates the verdicts of the server by their codes. For an unknown code, the English text of the server is shown. */
 
 import { readsServerTexts } from '../../api/problem';
-import { daysBetween, formatBytes, formatList, regionalLocale } from '../../lib/format';
+import { daysBetween, formatBytes, formatList, regionalLocale } from '../../utilities/format';
 import { m } from '../../paraglide/messages';
 import { addressOf, type Finding, type Machine } from './health.svelte';
 

@@ -4,7 +4,7 @@
   import { changeUsers } from '../../api/accounts/people';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { toaster } from '../../lib/toast.svelte';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import NoticesField from './NoticesField.svelte';
 

@@ -2,7 +2,7 @@
 
 import type { User } from '../../api/accounts/accounts';
 import { api } from '../../api/operations';
-import { language } from '../../lib/language.svelte';
+import { language } from '../../utilities/language.svelte';
 
 let told = '';
 

@@ -2,7 +2,7 @@
   import { Bell } from 'lucide';
   import { onMount } from 'svelte';
   import Icon from '../../components/Icon.svelte';
-  import { loadOrExplain } from '../../lib/load-code';
+  import { loadOrExplain } from '../../utilities/load-code';
   import { m } from '../../paraglide/messages';
   import { Unread } from './unread.svelte';
 

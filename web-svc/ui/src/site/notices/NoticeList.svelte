@@ -17,7 +17,7 @@
   import Icon from '../../components/Icon.svelte';
   import Failure from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatAgo, formatMoment } from '../../lib/format';
+  import { formatAgo, formatMoment } from '../../utilities/format';
   import { describeFinding } from '../machines/verdict-texts';
   import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';

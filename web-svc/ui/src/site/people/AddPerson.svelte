@@ -10,7 +10,7 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { copyText } from '../../lib/clipboard';
+  import { copyText } from '../../utilities/clipboard';
   import { session } from '../../api/session.svelte';
   import AddressField from '../mail/AddressField.svelte';
   import { m } from '../../paraglide/messages';

@@ -2,10 +2,10 @@
   import { changeUser, linksWarning, NAME_CHARS_MAX, type User, type UserPatch } from '../../api/accounts/accounts';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { bytesToGigabytes, formatQuota, gigabytesToBytes } from '../../lib/format';
+  import { bytesToGigabytes, formatQuota, gigabytesToBytes } from '../../utilities/format';
   import { session } from '../../api/session.svelte';
   import AddressField from '../mail/AddressField.svelte';
-  import { tell } from '../../lib/tell';
+  import { tell } from '../../utilities/tell';
   import { m } from '../../paraglide/messages';
   import GroupsField from './GroupsField.svelte';
   import RoleField from './RoleField.svelte';

@@ -5,7 +5,7 @@
   import { getBelongings, getStaff, handOver, type Belongings } from '../../api/accounts/people';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { toaster } from '../../lib/toast.svelte';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import AttendanceLoss from '../../library/statistics/attendance/AttendanceLoss.svelte';
 

@@ -4,9 +4,9 @@
   import type { Invitation } from '../../api/accounts/invitations';
   import Icon from '../../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../../components/menu/Menu.svelte';
-  import { copyText } from '../../lib/clipboard';
-  import { formatAgo, formatDate } from '../../lib/format';
-  import { toaster } from '../../lib/toast.svelte';
+  import { copyText } from '../../utilities/clipboard';
+  import { formatAgo, formatDate } from '../../utilities/format';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
 
   interface Props {

@@ -10,9 +10,9 @@
   import Notice from '../../components/feedback/Notice.svelte';
   import SelectionBar from '../../components/SelectionBar.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { Selection } from '../../lib/selection.svelte';
+  import { Selection } from '../../utilities/selection.svelte';
   import { session } from '../../api/session.svelte';
-  import { toaster } from '../../lib/toast.svelte';
+  import { toaster } from '../../utilities/toast.svelte';
   import ChangeNotices from '../mail/ChangeNotices.svelte';
   import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';

@@ -18,7 +18,7 @@
   import Dialog from '../../components/Dialog.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { toaster } from '../../lib/toast.svelte';
+  import { toaster } from '../../utilities/toast.svelte';
   import JoinedPlatforms from '../lti/join/JoinedPlatforms.svelte';
   import { m } from '../../paraglide/messages';
   import PasswordLink from './bulk/PasswordLink.svelte';

@@ -4,7 +4,7 @@
   import Avatar from '../../components/Avatar.svelte';
   import Icon from '../../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../../components/menu/Menu.svelte';
-  import { formatQuota } from '../../lib/format';
+  import { formatQuota } from '../../utilities/format';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import type { PersonAction } from './PersonDialog.svelte';

@@ -2,7 +2,7 @@
   import { Download } from 'lucide';
   import CopyButton from '../../components/fields/CopyButton.svelte';
   import Icon from '../../components/Icon.svelte';
-  import { saveText } from '../../lib/save-text';
+  import { saveText } from '../../utilities/save-text';
   import { m } from '../../paraglide/messages';
   import { site } from '../../components/branding/site.svelte';
 

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { tick } from 'svelte';
   import type { User } from '../../api/accounts/accounts';
-  import { formatDate } from '../../lib/format';
+  import { formatDate } from '../../utilities/format';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import SetUpFactor from './SetUpFactor.svelte';

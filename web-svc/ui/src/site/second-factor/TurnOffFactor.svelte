@@ -5,7 +5,7 @@
   import Notice from '../../components/feedback/Notice.svelte';
   import { focusFirstEmpty } from '../../components/fields/focus-first-empty';
   import { Attempt } from '../../api/attempt.svelte';
-  import { toaster } from '../../lib/toast.svelte';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import { site } from '../../components/branding/site.svelte';
   import PasswordField from '../../components/fields/PasswordField.svelte';

@@ -1,8 +1,8 @@
 <!-- The next steps on the home page, until all are done or the administrator hides them. -->
 <script lang="ts" module>
   import { session } from '../../api/session.svelte';
-  import { readChoice, saveChoice } from '../../lib/storage';
-  import { toaster } from '../../lib/toast.svelte';
+  import { readChoice, saveChoice } from '../../utilities/storage';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import { currentSteps, loadSteps } from './next-steps.svelte';
   import NextSteps from './NextSteps.svelte';

@@ -5,7 +5,7 @@
   import { LEGAL_URL_CHARS_MAX } from '../../api/site/site';
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
-  import { toaster } from '../../lib/toast.svelte';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import { isColour } from '../../components/branding/accent-shades';
   import DefaultAudience from './DefaultAudience.svelte';

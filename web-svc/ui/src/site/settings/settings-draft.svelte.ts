@@ -3,7 +3,7 @@
 import { explain, hasCode, RequestFailed, type Explanation } from '../../api/problem';
 import { changeLogo, changeSite, LOGO_BYTES_MAX, type Site, type SitePatch } from '../../api/site/site';
 import { Attempt } from '../../api/attempt.svelte';
-import { parseUrl } from '../../lib/routing/route';
+import { parseUrl } from '../../utilities/routing/route';
 import { m } from '../../paraglide/messages';
 import { isColour } from '../../components/branding/accent-shades';
 import { DEFAULTS, site } from '../../components/branding/site.svelte';

@@ -5,8 +5,8 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatAgo, formatMoment } from '../../lib/format';
-  import { toaster } from '../../lib/toast.svelte';
+  import { formatAgo, formatMoment } from '../../utilities/format';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import { describeDelivery, describePause } from './webhook-texts';
 

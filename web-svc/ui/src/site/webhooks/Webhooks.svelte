@@ -6,7 +6,7 @@
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
-  import { repeat } from '../../lib/repeat';
+  import { repeat } from '../../utilities/repeat';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import Gate from '../../components/feedback/Gate.svelte';

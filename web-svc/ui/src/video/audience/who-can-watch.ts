@@ -2,7 +2,7 @@
 
 import { audienceName } from '../../api/library/audiences';
 import type { Viewers } from '../../api/video';
-import { formatList, formatMoment } from '../../lib/format';
+import { formatList, formatMoment } from '../../utilities/format';
 import { m } from '../../paraglide/messages';
 import { awaitsRelease, hasEnded, widestVisibility, withheldUntil, type Shared } from './reach';
 

@@ -2,7 +2,7 @@
   import { Clock, Inbox, Link, Lock, Users } from 'lucide';
   import { audienceName } from '../../api/library/audiences';
   import Icon from '../../components/Icon.svelte';
-  import { formatDate, formatList } from '../../lib/format';
+  import { formatDate, formatList } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
   import { awaitsRelease, exceedsHome, hasEnded, hasGuests, widestVisibility, withheldUntil, type Shared } from '../audience/reach';
   import { chosenNames, describeOwn, whoCanWatch } from '../audience/who-can-watch';

@@ -1,7 +1,7 @@
 <!-- The line of a card that tells about a loan, a hidden shortcut, and the end of the video. -->
 <script lang="ts">
   import { isAhead, type Video } from '../../api/video';
-  import { formatDate } from '../../lib/format';
+  import { formatDate } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
 
   interface Props {

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { CircleAlert, Film, Radio } from 'lucide';
   import { isGrowing, isPlayable, thumbnailUrl, type Video } from '../../api/video';
-  import { formatDuration, formatLeft } from '../../lib/format';
+  import { formatDuration, formatLeft } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
   import Icon from '../../components/Icon.svelte';
 

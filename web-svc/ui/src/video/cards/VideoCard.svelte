@@ -2,8 +2,8 @@
   import { CornerUpRight, EllipsisVertical } from 'lucide';
   import type { Snippet } from 'svelte';
   import { authorOf, dateOf, isLentTo, type Video } from '../../api/video';
-  import { formatDate, formatVideoDate, speakDuration } from '../../lib/format';
-  import { watchPath } from '../../lib/routing/route';
+  import { formatDate, formatVideoDate, speakDuration } from '../../utilities/format';
+  import { watchPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import { withheldUntil } from '../audience/reach';

@@ -1,6 +1,6 @@
 /** The frames of a storyboard: parts of one image, listed in a WebVTT file. */
 
-import { addressForElement, launchHeaders } from '../../lib/routing/launch';
+import { addressForElement, launchHeaders } from '../../utilities/routing/launch';
 
 export interface Frame {
   start_s: number;

@@ -1,6 +1,6 @@
 /** Finds times and links in a description, which anybody who may upload can write. */
 
-import { parseUrl } from '../../lib/routing/route';
+import { parseUrl } from '../../utilities/routing/route';
 
 export type Part = { text: string; time_s?: number; url?: string };
 

@@ -2,7 +2,7 @@
 
 import { whenVideoChanges } from '../../api/client';
 import type { Video } from '../../api/video';
-import { navigation } from '../../lib/routing/navigation.svelte';
+import { navigation } from '../../utilities/routing/navigation.svelte';
 import { PagedList } from './paged-list.svelte';
 import type { Page } from './video-pages';
 

@@ -2,7 +2,7 @@
 
 import type { VideoQuery } from '../../api/client';
 import { session } from '../../api/session.svelte';
-import type { StudioFilters, VideoFilters } from '../../lib/routing/route';
+import type { StudioFilters, VideoFilters } from '../../utilities/routing/route';
 
 export function videosQuery({ sort, mine, tag, year }: VideoFilters): VideoQuery {
   const newYear = (later: number) => year && new Date(Number(year) + later, 0).toISOString();

@@ -4,9 +4,9 @@
   import { captionName } from '../../api/captions/caption-names';
   import { thumbnailUrl, type Playback, type Video } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
-  import { formatLeft } from '../../lib/format';
-  import { singleKeys } from '../../lib/keyboard/single-keys.svelte';
-  import { loadOrExplain } from '../../lib/load-code';
+  import { formatLeft } from '../../utilities/format';
+  import { singleKeys } from '../../utilities/keyboard/single-keys.svelte';
+  import { loadOrExplain } from '../../utilities/load-code';
   import { isIsolated } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import { reportPlayed } from './network/played-reports';

@@ -1,7 +1,7 @@
 <!-- Loads the code for captions and descriptions when somebody uses them. -->
 <script lang="ts">
   import type { Caption, Playback } from '../../api/video';
-  import { loadOrExplain } from '../../lib/load-code';
+  import { loadOrExplain } from '../../utilities/load-code';
   import type { PlayerState } from './player-state.svelte';
 
   interface Props {

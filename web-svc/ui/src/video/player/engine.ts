@@ -2,7 +2,7 @@
 
 import shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
 import type { Playback } from '../../api/video';
-import { launchHeaders, needsToken } from '../../lib/routing/launch';
+import { launchHeaders, needsToken } from '../../utilities/routing/launch';
 import { configureAdaptation, endPrefetching, prefetchFirstSegment } from './adaptation/configure';
 import { offerToAirPlay } from './browsers/airplay';
 import type { AudioTrack } from './controls/audio-tracks';

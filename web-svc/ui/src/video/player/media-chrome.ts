@@ -9,7 +9,7 @@ import 'media-chrome/media-time-range';
 import 'media-chrome/media-volume-range';
 import 'media-chrome/lang/de';
 import { addTranslation } from 'media-chrome/utils/i18n';
-import { translation } from '../../lib/translation.svelte';
+import { translation } from '../../utilities/translation.svelte';
 
 /** The language for the player's `lang` attribute. Gives Media Chrome its texts first, if they came with a catalogue. */
 export function playerLanguage(): string {

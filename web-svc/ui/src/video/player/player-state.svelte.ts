@@ -1,6 +1,6 @@
 /** The reactive state of a player. Other parts of the page can also seek with it. */
 
-import { gently } from '../../lib/routing/scroll';
+import { gently } from '../../utilities/routing/scroll';
 import type { Loader } from './loader.svelte';
 
 const EVENTS = ['play', 'playing', 'pause', 'timeupdate', 'seeking', 'seeked', 'durationchange', 'loadeddata', 'volumechange', 'ratechange', 'ended', 'progress'];

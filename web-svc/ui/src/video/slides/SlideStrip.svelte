@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Video } from '../../api/video';
-  import { formatDuration } from '../../lib/format';
+  import { formatDuration } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
   import type { PlayerState } from '../player/player-state.svelte';
   import { loadSlides, slideAt, slidesUrl, type Slide } from './slide-list';

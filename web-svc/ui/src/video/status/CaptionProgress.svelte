@@ -1,7 +1,7 @@
 <!-- A quiet line while the automatic captions grow. Only the people who manage the video see that they are waiting. -->
 <script lang="ts">
   import type { Video } from '../../api/video';
-  import { formatPercent } from '../../lib/format';
+  import { formatPercent } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
 
   const { video }: { video: Video } = $props();

@@ -7,8 +7,8 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatDuration } from '../../lib/format';
-  import { tell } from '../../lib/tell';
+  import { formatDuration } from '../../utilities/format';
+  import { tell } from '../../utilities/tell';
   import { m } from '../../paraglide/messages';
 
   interface Props {

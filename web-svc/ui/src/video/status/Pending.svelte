@@ -5,7 +5,7 @@
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatAbout } from '../../lib/format';
+  import { formatAbout } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
 
   interface Props {

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { readyIn_ms, type Video } from '../../api/video';
-  import { formatAbout } from '../../lib/format';
+  import { formatAbout } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
 
   interface Props {

@@ -15,12 +15,12 @@
   import Notice from '../../../components/feedback/Notice.svelte';
   import { VideoList } from '../../../video/lists/video-list.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { formatVideoDate } from '../../../lib/format';
-  import { recordPath, uploadPath } from '../../../lib/routing/route';
+  import { formatVideoDate } from '../../../utilities/format';
+  import { recordPath, uploadPath } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
   import { recordingStatus } from '../../record/recording-status.svelte';
   import { pageTitle } from '../../../components/branding/site.svelte';
-  import { uploadStatus } from '../../../video/transfer/upload-status.svelte';
+  import { uploadStatus } from '../../../video/file-sender/upload-status.svelte';
   import { course } from '../open-course.svelte';
   import { choice, finishPicking, isDraft } from './choice.svelte';
 

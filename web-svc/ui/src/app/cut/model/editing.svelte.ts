@@ -1,7 +1,7 @@
 /** The state of the editor, and the commands that its buttons, keys and handles share. */
 
 import { PARTS_MAX, type TimeRange, type Uncut } from '../../../api/library/editing';
-import { toaster } from '../../../lib/toast.svelte';
+import { toaster } from '../../../utilities/toast.svelte';
 import { m } from '../../../paraglide/messages';
 import { Draft } from './draft.svelte';
 import { Frames } from './frames';

@@ -1,7 +1,7 @@
 /** Converts between the frames of a video and times. */
 
 import type { TimeRange, Uncut } from '../../../api/library/editing';
-import { formatDuration } from '../../../lib/format';
+import { formatDuration } from '../../../utilities/format';
 import { clamp, restore, type Part } from './parts';
 
 export class Frames {

@@ -3,8 +3,8 @@
   import { untrack } from 'svelte';
   import { languageName } from '../../../api/captions/caption-names';
   import type { Uncut } from '../../../api/library/editing';
-  import { formatDuration } from '../../../lib/format';
-  import { addressForElement } from '../../../lib/routing/launch';
+  import { formatDuration } from '../../../utilities/format';
+  import { addressForElement } from '../../../utilities/routing/launch';
   import { m } from '../../../paraglide/messages';
   import { loadCues } from '../../../library/captions/transcript-lines';
   import type { Editing } from '../model/editing.svelte';

@@ -3,7 +3,7 @@
   import type { Waveform } from '../../../api/library/editing';
   import { followStoryboard, type Storyboard } from '../../../video/cards/storyboard';
   import StoryboardFrame from '../../../video/cards/StoryboardFrame.svelte';
-  import { formatDuration } from '../../../lib/format';
+  import { formatDuration } from '../../../utilities/format';
   import type { Frames } from '../model/frames';
   import { highestPeak } from '../model/peaks';
   import type { View } from '../model/view.svelte';

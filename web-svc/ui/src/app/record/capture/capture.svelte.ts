@@ -1,7 +1,7 @@
 /** The chosen devices, and the one stream that the page previews and records. */
 
 import { explain, type Explanation } from '../../../api/problem';
-import { readChoice, saveChoice } from '../../../lib/storage';
+import { readChoice, saveChoice } from '../../../utilities/storage';
 import { withCameraInset, type Combined } from './camera-inset';
 import { canShareScreen, DeviceError, openDevice, openScreen, type Device } from './devices';
 import { Sound } from './sound';

@@ -5,11 +5,11 @@
   import Avatar from '../../../components/Avatar.svelte';
   import Icon from '../../../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../../../components/menu/Menu.svelte';
-  import { singleKeys } from '../../../lib/keyboard/single-keys.svelte';
-  import { language, languageChoices } from '../../../lib/language.svelte';
+  import { singleKeys } from '../../../utilities/keyboard/single-keys.svelte';
+  import { language, languageChoices } from '../../../utilities/language.svelte';
   import { session } from '../../../api/session.svelte';
-  import { themeChoice, type Theme } from '../../../lib/theme.svelte';
-  import { toaster } from '../../../lib/toast.svelte';
+  import { themeChoice, type Theme } from '../../../utilities/theme.svelte';
+  import { toaster } from '../../../utilities/toast.svelte';
   import { m } from '../../../paraglide/messages';
   import { site } from '../../../components/branding/site.svelte';
   import { places } from '../places';

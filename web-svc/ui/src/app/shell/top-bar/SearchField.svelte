@@ -1,9 +1,9 @@
 <script lang="ts">
   import { Search, X } from 'lucide';
   import Icon from '../../../components/Icon.svelte';
-  import { singleKeys } from '../../../lib/keyboard/single-keys.svelte';
-  import { navigation } from '../../../lib/routing/navigation.svelte';
-  import { searchPath } from '../../../lib/routing/route';
+  import { singleKeys } from '../../../utilities/keyboard/single-keys.svelte';
+  import { navigation } from '../../../utilities/routing/navigation.svelte';
+  import { searchPath } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
 
   interface Props {

@@ -2,8 +2,8 @@
   import { ArrowLeft, PanelLeft, Search } from 'lucide';
   import { flushSync } from 'svelte';
   import Icon from '../../../components/Icon.svelte';
-  import { navigation } from '../../../lib/routing/navigation.svelte';
-  import { loginPath } from '../../../lib/routing/route';
+  import { navigation } from '../../../utilities/routing/navigation.svelte';
+  import { loginPath } from '../../../utilities/routing/route';
   import { session } from '../../../api/session.svelte';
   import NoticeBell from '../../../site/notices/NoticeBell.svelte';
   import { m } from '../../../paraglide/messages';

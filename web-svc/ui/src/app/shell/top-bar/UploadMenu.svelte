@@ -3,12 +3,12 @@
   import { ChevronDown, Radio, Upload, Video } from 'lucide';
   import Icon from '../../../components/Icon.svelte';
   import Menu from '../../../components/menu/Menu.svelte';
-  import { formatPercent } from '../../../lib/format';
-  import { navigation } from '../../../lib/routing/navigation.svelte';
+  import { formatPercent } from '../../../utilities/format';
+  import { navigation } from '../../../utilities/routing/navigation.svelte';
   import { session } from '../../../api/session.svelte';
   import { m } from '../../../paraglide/messages';
   import { recordingStatus } from '../../record/recording-status.svelte';
-  import { uploadStatus } from '../../../video/transfer/upload-status.svelte';
+  import { uploadStatus } from '../../../video/file-sender/upload-status.svelte';
 </script>
 
 {#if recordingStatus.label}

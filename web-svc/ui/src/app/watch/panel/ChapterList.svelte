@@ -2,8 +2,8 @@
   import type { Video } from '../../../api/video';
   import { followStoryboard, type Storyboard } from '../../../video/cards/storyboard';
   import StoryboardFrame from '../../../video/cards/StoryboardFrame.svelte';
-  import { formatDuration } from '../../../lib/format';
-  import { watchPath } from '../../../lib/routing/route';
+  import { formatDuration } from '../../../utilities/format';
+  import { watchPath } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
   import { chapterAt } from '../../../video/player/chapters';
   import type { PlayerState } from '../../../video/player/player-state.svelte';

@@ -5,7 +5,7 @@
 <script lang="ts">
   import { Tabs } from 'bits-ui';
   import type { Video } from '../../../api/video';
-  import { loadOrExplain } from '../../../lib/load-code';
+  import { loadOrExplain } from '../../../utilities/load-code';
   import { m } from '../../../paraglide/messages';
   import type { PlayerState } from '../../../video/player/player-state.svelte';
   import ChapterList from './ChapterList.svelte';

@@ -8,9 +8,9 @@
   import Icon from '../../../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../../../components/menu/Menu.svelte';
   import { correctCaptions } from '../../../library/captions/correct-captions';
-  import { formatDuration } from '../../../lib/format';
-  import { watchPath } from '../../../lib/routing/route';
-  import { gently } from '../../../lib/routing/scroll';
+  import { formatDuration } from '../../../utilities/format';
+  import { watchPath } from '../../../utilities/routing/route';
+  import { gently } from '../../../utilities/routing/scroll';
   import { m } from '../../../paraglide/messages';
   import type { PlayerState } from '../../../video/player/player-state.svelte';
   import { markWords, textFilter } from '../../../library/search/marked-words';

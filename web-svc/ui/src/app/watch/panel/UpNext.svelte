@@ -5,10 +5,10 @@
   import CardNotes from '../../../video/cards/CardNotes.svelte';
   import { originOf } from '../../../video/cards/origin';
   import Thumbnail from '../../../video/cards/Thumbnail.svelte';
-  import { formatVideoDate } from '../../../lib/format';
-  import { launch } from '../../../lib/routing/launch';
-  import { focusedField, navigation } from '../../../lib/routing/navigation.svelte';
-  import { collectionPath, savedPath, watchPath } from '../../../lib/routing/route';
+  import { formatVideoDate } from '../../../utilities/format';
+  import { launch } from '../../../utilities/routing/launch';
+  import { focusedField, navigation } from '../../../utilities/routing/navigation.svelte';
+  import { collectionPath, savedPath, watchPath } from '../../../utilities/routing/route';
   import { session } from '../../../api/session.svelte';
   import { m } from '../../../paraglide/messages';
   import type { PlayerState } from '../../../video/player/player-state.svelte';

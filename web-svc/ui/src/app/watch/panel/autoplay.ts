@@ -1,6 +1,6 @@
 /** The choice to go on with the next video. It is on in collections and off elsewhere, until somebody changes it. */
 
-import { readChoice, saveChoice } from '../../../lib/storage';
+import { readChoice, saveChoice } from '../../../utilities/storage';
 
 const OUTSIDE = 'autoplay';
 const INSIDE = 'collection-autoplay';

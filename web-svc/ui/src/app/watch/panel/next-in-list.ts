@@ -2,7 +2,7 @@
 
 import { listVideos, type VideoQuery } from '../../../api/client';
 import { isPlayable, isWaitingHandIn, type Video } from '../../../api/video';
-import { parseRoute } from '../../../lib/routing/route';
+import { parseRoute } from '../../../utilities/routing/route';
 import { loadResults, type Search } from '../../../library/search/search-pages';
 import { m } from '../../../paraglide/messages';
 import { studioQuery, videosQuery } from '../../../video/lists/list-queries';

@@ -4,13 +4,13 @@
   import EmptyState from '../../../components/feedback/EmptyState.svelte';
   import Icon from '../../../components/Icon.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
-  import { formatBytes, regionalLocale } from '../../../lib/format';
-  import { collectionPath } from '../../../lib/routing/route';
+  import { formatBytes, regionalLocale } from '../../../utilities/format';
+  import { collectionPath } from '../../../utilities/routing/route';
   import { session } from '../../../api/session.svelte';
   import TryAgain from '../../../components/feedback/TryAgain.svelte';
   import { m } from '../../../paraglide/messages';
   import { pageTitle } from '../../../components/branding/site.svelte';
-  import { VIDEO_TYPES } from '../../../video/transfer/dropped-files';
+  import { VIDEO_TYPES } from '../../../video/file-sender/dropped-files';
   import Instructions from '../Instructions.svelte';
   import type { HandedFile } from './handed-file.svelte';
   import HandedRow from './HandedRow.svelte';

@@ -2,11 +2,11 @@
   import { CircleAlert, CircleCheck, Film, TriangleAlert, X } from 'lucide';
   import Icon from '../../../components/Icon.svelte';
   import ProgressBar from '../../../components/feedback/ProgressBar.svelte';
-  import { formatBytes, formatBytesOf, formatPercent, formatRough } from '../../../lib/format';
+  import { formatBytes, formatBytesOf, formatPercent, formatRough } from '../../../utilities/format';
   import { statusOf } from '../../../api/problem';
   import { m } from '../../../paraglide/messages';
-  import { timeLeft } from '../../../video/transfer/transfer';
-  import { explainSetback, explainUpload, inOneLine } from '../../../video/transfer/upload-request';
+  import { timeLeft } from '../../../video/file-sender/transfer';
+  import { explainSetback, explainUpload, inOneLine } from '../../../video/file-sender/upload-request';
   import type { HandedFile } from './handed-file.svelte';
   import type { Submission } from './submission.svelte';
 

@@ -1,8 +1,8 @@
 <!-- The videos that the person has handed in, the latest first. -->
 <script lang="ts">
   import type { OwnHandIn } from '../../../api/library/collections';
-  import { formatMoment } from '../../../lib/format';
-  import { watchPath } from '../../../lib/routing/route';
+  import { formatMoment } from '../../../utilities/format';
+  import { watchPath } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
   import ShortList from '../ShortList.svelte';
 

@@ -3,10 +3,10 @@
 import { deleteUpload } from '../../../api/client';
 import { isGone, statusOf, RequestFailed } from '../../../api/problem';
 import { titleFromFileName } from '../../../api/video';
-import { addSample, rateOf, type Sample } from '../../../video/transfer/transfer';
-import { forgetUpload, hashStart, isSameFile, rememberUpload, type UnfinishedUpload } from '../../../video/transfer/unfinished-uploads';
-import { createUpload, findOffset, sendFile, type Transfer } from '../../../video/transfer/upload-request';
-import { haveSameBytes } from '../../../video/transfer/file-content';
+import { addSample, rateOf, type Sample } from '../../../video/file-sender/transfer';
+import { forgetUpload, hashStart, isSameFile, rememberUpload, type UnfinishedUpload } from '../../../video/file-sender/unfinished-uploads';
+import { createUpload, findOffset, sendFile, type Transfer } from '../../../video/file-sender/upload-request';
+import { haveSameBytes } from '../../../video/file-sender/file-content';
 
 /** `interrupted` needs its file again. `failed` can be tried again, and `refused` cannot. */
 export type Stage = 'chosen' | 'waiting' | 'sending' | 'done' | 'interrupted' | 'failed' | 'refused';

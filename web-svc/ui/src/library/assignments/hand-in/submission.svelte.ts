@@ -4,10 +4,10 @@ import { api, bodyOf } from '../../../api/operations';
 import { explain, type Explanation, isGone } from '../../../api/problem';
 import type { components } from '../../../api/schema';
 import { session } from '../../../api/session.svelte';
-import { toaster } from '../../../lib/toast.svelte';
+import { toaster } from '../../../utilities/toast.svelte';
 import { m } from '../../../paraglide/messages';
-import { listUploads } from '../../../video/transfer/unfinished-uploads';
-import { keepScreenOn } from '../../../video/transfer/wake-lock';
+import { listUploads } from '../../../video/file-sender/unfinished-uploads';
+import { keepScreenOn } from '../../../video/file-sender/wake-lock';
 import { HandedFile, senderOf, type Stage } from './handed-file.svelte';
 
 export const FILES_MAX = 100;

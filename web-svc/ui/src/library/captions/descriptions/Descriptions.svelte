@@ -5,7 +5,7 @@
   import { textsOf, type Video } from '../../../api/video';
   import Dialog from '../../../components/Dialog.svelte';
   import Icon from '../../../components/Icon.svelte';
-  import { regionalLocale } from '../../../lib/format';
+  import { regionalLocale } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
   import type { WatchedVideo } from '../../../video/details/watched-video.svelte';
   import CaptionForm from '../CaptionForm.svelte';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { Play, Trash2, Undo2 } from 'lucide';
   import Icon from '../../../components/Icon.svelte';
-  import { formatDuration } from '../../../lib/format';
+  import { formatDuration } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
   import CueField from './CueField.svelte';
   import CueTime from './CueTime.svelte';

@@ -3,9 +3,9 @@
   import { ChevronLeft, ChevronRight } from 'lucide';
   import { tick, untrack } from 'svelte';
   import Icon from '../../../components/Icon.svelte';
-  import { formatDuration } from '../../../lib/format';
-  import { reveal } from '../../../lib/keyboard/reveal';
-  import { focusedField } from '../../../lib/routing/navigation.svelte';
+  import { formatDuration } from '../../../utilities/format';
+  import { reveal } from '../../../utilities/keyboard/reveal';
+  import { focusedField } from '../../../utilities/routing/navigation.svelte';
   import { m } from '../../../paraglide/messages';
   import type { PlayerState } from '../../../video/player/player-state.svelte';
   import LineFields from './LineFields.svelte';

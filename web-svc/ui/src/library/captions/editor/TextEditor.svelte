@@ -14,8 +14,8 @@
   import Dialog from '../../../components/Dialog.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import Icon from '../../../components/Icon.svelte';
-  import { formatDuration, formatPercent } from '../../../lib/format';
-  import { navigation } from '../../../lib/routing/navigation.svelte';
+  import { formatDuration, formatPercent } from '../../../utilities/format';
+  import { navigation } from '../../../utilities/routing/navigation.svelte';
   import { m } from '../../../paraglide/messages';
   import { PlayerState } from '../../../video/player/player-state.svelte';
   import { newDescription } from '../descriptions/slide-draft';

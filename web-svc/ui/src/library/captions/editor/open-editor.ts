@@ -1,6 +1,6 @@
 import { mount, unmount } from 'svelte';
 import { explain } from '../../../api/problem';
-import { toaster } from '../../../lib/toast.svelte';
+import { toaster } from '../../../utilities/toast.svelte';
 import { m } from '../../../paraglide/messages';
 import type { Correction } from '../correct-captions';
 import { TextEditing } from './model/text-editing.svelte';

@@ -4,7 +4,7 @@
   import { onMount } from 'svelte';
   import { listOwnCollections, type Collection } from '../../../api/library/collections';
   import Icon from '../../../components/Icon.svelte';
-  import { collectionPath } from '../../../lib/routing/route';
+  import { collectionPath } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
   import { describeDeletion, isDeletionNear } from './deletion';
 

@@ -5,7 +5,7 @@
   import { listOwnCollections, type Collection } from '../../../api/library/collections';
   import EmptyState from '../../../components/feedback/EmptyState.svelte';
   import Icon from '../../../components/Icon.svelte';
-  import { collectionPath } from '../../../lib/routing/route';
+  import { collectionPath } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
   import UseAgain from '../loans/UseAgain.svelte';
 

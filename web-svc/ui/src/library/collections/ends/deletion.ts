@@ -1,7 +1,7 @@
 /** The day on which the videos and the attendance of a collection are deleted. */
 
 import type { Collection } from '../../../api/library/collections';
-import { daysBetween, formatDate } from '../../../lib/format';
+import { daysBetween, formatDate } from '../../../utilities/format';
 import { m } from '../../../paraglide/messages';
 
 const WARNING_DAYS = 30;

@@ -7,8 +7,8 @@
   import Dialog from '../../../components/Dialog.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { navigation } from '../../../lib/routing/navigation.svelte';
-  import { collectionPath } from '../../../lib/routing/route';
+  import { navigation } from '../../../utilities/routing/navigation.svelte';
+  import { collectionPath } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
   import VideoNames from './VideoNames.svelte';
 

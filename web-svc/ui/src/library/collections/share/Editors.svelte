@@ -4,7 +4,7 @@
   import type { SharedWith as Names } from '../../../api/video';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { formatList } from '../../../lib/format';
+  import { formatList } from '../../../utilities/format';
   import { session } from '../../../api/session.svelte';
   import { m } from '../../../paraglide/messages';
   import PickField from '../../../video/audience/PickField.svelte';

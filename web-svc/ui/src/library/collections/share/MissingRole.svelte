@@ -1,7 +1,7 @@
 <!-- Names the editors of a collection whose role does not let them edit. -->
 <script lang="ts">
   import type { Collection } from '../../../api/library/collections';
-  import { formatList } from '../../../lib/format';
+  import { formatList } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
 
   const { collection }: { collection: Collection } = $props();

@@ -3,7 +3,7 @@
   import { collectionEmbedCode, isOpenToAll, linkRequests } from '../../../api/library/share-urls';
   import CopyField from '../../../components/fields/CopyField.svelte';
   import Dialog from '../../../components/Dialog.svelte';
-  import { collectionPath } from '../../../lib/routing/route';
+  import { collectionPath } from '../../../utilities/routing/route';
   import { session } from '../../../api/session.svelte';
   import { m } from '../../../paraglide/messages';
   import { AudienceChanges } from '../../sharing/audience-changes.svelte';

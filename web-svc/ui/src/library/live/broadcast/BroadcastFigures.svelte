@@ -6,8 +6,8 @@
   import Icon from '../../../components/Icon.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { formatBitrate, formatNumber } from '../../../lib/format';
-  import { repeat } from '../../../lib/repeat';
+  import { formatBitrate, formatNumber } from '../../../utilities/format';
+  import { repeat } from '../../../utilities/repeat';
   import { m } from '../../../paraglide/messages';
   import LiveCaptionsSwitch from './LiveCaptionsSwitch.svelte';
   import { problemText } from '../../../video/status/reasons';

@@ -5,10 +5,10 @@
   import Thread from '../../comments/Thread.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { navigation } from '../../../lib/routing/navigation.svelte';
-  import { repeat } from '../../../lib/repeat';
-  import { watchPath } from '../../../lib/routing/route';
-  import { tell } from '../../../lib/tell';
+  import { navigation } from '../../../utilities/routing/navigation.svelte';
+  import { repeat } from '../../../utilities/repeat';
+  import { watchPath } from '../../../utilities/routing/route';
+  import { tell } from '../../../utilities/tell';
   import { m } from '../../../paraglide/messages';
   import { LiveDiscussions } from './live-discussions.svelte';
 

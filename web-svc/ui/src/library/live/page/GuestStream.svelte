@@ -4,8 +4,8 @@
   import type { SharedStream } from '../../../api/library/streams';
   import Icon from '../../../components/Icon.svelte';
   import LinkGate from '../../guest/LinkGate.svelte';
-  import { formatDate } from '../../../lib/format';
-  import { followRenewed } from '../../../lib/routing/navigation.svelte';
+  import { formatDate } from '../../../utilities/format';
+  import { followRenewed } from '../../../utilities/routing/navigation.svelte';
   import { m } from '../../../paraglide/messages';
   import { pageTitle, site } from '../../../components/branding/site.svelte';
   import Room from './Room.svelte';

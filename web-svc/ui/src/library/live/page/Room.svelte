@@ -5,7 +5,7 @@
   import { isPlayable, type Video } from '../../../api/video';
   import Clamp from '../../../components/Clamp.svelte';
   import Icon from '../../../components/Icon.svelte';
-  import { formatDate } from '../../../lib/format';
+  import { formatDate } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
   import LazyPlayer from '../../../video/player/LazyPlayer.svelte';
   import { PlayerState } from '../../../video/player/player-state.svelte';

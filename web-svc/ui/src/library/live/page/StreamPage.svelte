@@ -8,8 +8,8 @@
   import EmptyState from '../../../components/feedback/EmptyState.svelte';
   import Icon from '../../../components/Icon.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
-  import { navigation } from '../../../lib/routing/navigation.svelte';
-  import { loginPath, streamPath, watchPath } from '../../../lib/routing/route';
+  import { navigation } from '../../../utilities/routing/navigation.svelte';
+  import { loginPath, streamPath, watchPath } from '../../../utilities/routing/route';
   import { session } from '../../../api/session.svelte';
   import TryAgain from '../../../components/feedback/TryAgain.svelte';
   import { m } from '../../../paraglide/messages';

@@ -6,7 +6,7 @@
   import Icon from '../../../components/Icon.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { formatMoment } from '../../../lib/format';
+  import { formatMoment } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
 
   interface Props {

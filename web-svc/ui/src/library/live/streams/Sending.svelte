@@ -8,7 +8,7 @@
   import Icon from '../../../components/Icon.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { goLivePath } from '../../../lib/routing/route';
+  import { goLivePath } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
   import { takeKey } from './new-key';
 

@@ -9,11 +9,11 @@
   import Icon from '../../../components/Icon.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { navigation } from '../../../lib/routing/navigation.svelte';
-  import { repeat } from '../../../lib/repeat';
-  import { livePath } from '../../../lib/routing/route';
+  import { navigation } from '../../../utilities/routing/navigation.svelte';
+  import { repeat } from '../../../utilities/repeat';
+  import { livePath } from '../../../utilities/routing/route';
   import { session } from '../../../api/session.svelte';
-  import { toaster } from '../../../lib/toast.svelte';
+  import { toaster } from '../../../utilities/toast.svelte';
   import TryAgain from '../../../components/feedback/TryAgain.svelte';
   import { m } from '../../../paraglide/messages';
   import Gate from '../../../components/feedback/Gate.svelte';

@@ -5,7 +5,7 @@
   import { getStream, type Stream } from '../../../api/library/streams';
   import CopyField from '../../../components/fields/CopyField.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
-  import { streamPath } from '../../../lib/routing/route';
+  import { streamPath } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
 
   interface Props {

@@ -9,8 +9,8 @@
   import Icon from '../../../components/Icon.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { navigation } from '../../../lib/routing/navigation.svelte';
-  import { livePath, streamPath } from '../../../lib/routing/route';
+  import { navigation } from '../../../utilities/routing/navigation.svelte';
+  import { livePath, streamPath } from '../../../utilities/routing/route';
   import { session } from '../../../api/session.svelte';
   import TryAgain from '../../../components/feedback/TryAgain.svelte';
   import { m } from '../../../paraglide/messages';

@@ -9,7 +9,7 @@
   import Dialog from '../../../components/Dialog.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { formatMoment } from '../../../lib/format';
+  import { formatMoment } from '../../../utilities/format';
   import { session } from '../../../api/session.svelte';
   import Remind from './Remind.svelte';
   import { m } from '../../../paraglide/messages';

@@ -5,8 +5,8 @@
   import { session } from '../../../api/session.svelte';
   import { site } from '../../../components/branding/site.svelte';
   import Icon from '../../../components/Icon.svelte';
-  import { formatDate } from '../../../lib/format';
-  import { collectionPath } from '../../../lib/routing/route';
+  import { formatDate } from '../../../utilities/format';
+  import { collectionPath } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
   import { formatShare } from '../figures';
   import { describeVersion, type OwnProgress } from './shares';

@@ -3,7 +3,7 @@
   import { CircleCheck, Printer } from 'lucide';
   import ProgressBar from '../../../components/feedback/ProgressBar.svelte';
   import Icon from '../../../components/Icon.svelte';
-  import { collectionPath } from '../../../lib/routing/route';
+  import { collectionPath } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
   import type { OwnProgress } from './shares';
 

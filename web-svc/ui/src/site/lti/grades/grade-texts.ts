@@ -1,5 +1,5 @@
 import type { GradeProgress } from '../../../api/site/lti';
-import { formatPercent } from '../../../lib/format';
+import { formatPercent } from '../../../utilities/format';
 import { m } from '../../../paraglide/messages';
 
 type Counted = NonNullable<GradeProgress['counted']>;

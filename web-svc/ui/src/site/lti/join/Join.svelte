@@ -8,7 +8,7 @@
   import Entrance from '../../entrance/Entrance.svelte';
   import picture from '../../entrance/pictures/sea.webp';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { JOIN_PATH, loginPath } from '../../../lib/routing/route';
+  import { JOIN_PATH, loginPath } from '../../../utilities/routing/route';
   import { session } from '../../../api/session.svelte';
   import { m } from '../../../paraglide/messages';
   import { pageTitle, site } from '../../../components/branding/site.svelte';

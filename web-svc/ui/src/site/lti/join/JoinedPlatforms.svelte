@@ -5,7 +5,7 @@
   import { listKnowingPlatforms, separatePlatform, type KnowingPlatform } from '../../../api/site/lti';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { toaster } from '../../../lib/toast.svelte';
+  import { toaster } from '../../../utilities/toast.svelte';
   import { m } from '../../../paraglide/messages';
 
   const { user }: { user: User } = $props();

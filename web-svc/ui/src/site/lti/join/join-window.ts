@@ -1,7 +1,7 @@
 /** The window in which somebody joins the account of a launch with their own. */
 
-import { JOIN_PATH } from '../../../lib/routing/route';
-import { toaster } from '../../../lib/toast.svelte';
+import { JOIN_PATH } from '../../../utilities/routing/route';
+import { toaster } from '../../../utilities/toast.svelte';
 import { m } from '../../../paraglide/messages';
 import { announceDone, askOpener, openWithToken } from '../handover';
 import { keepInTab, readInTab } from '../tab-storage';

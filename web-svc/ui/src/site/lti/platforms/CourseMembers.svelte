@@ -6,7 +6,7 @@
   import Icon from '../../../components/Icon.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { toaster } from '../../../lib/toast.svelte';
+  import { toaster } from '../../../utilities/toast.svelte';
   import { m } from '../../../paraglide/messages';
 
   const { id, course }: { id: string; course: Course } = $props();

@@ -17,8 +17,8 @@
   import Icon from '../../../components/Icon.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { formatMoment } from '../../../lib/format';
-  import { repeat } from '../../../lib/repeat';
+  import { formatMoment } from '../../../utilities/format';
+  import { repeat } from '../../../utilities/repeat';
   import { session } from '../../../api/session.svelte';
   import { m } from '../../../paraglide/messages';
   import Gate from '../../../components/feedback/Gate.svelte';

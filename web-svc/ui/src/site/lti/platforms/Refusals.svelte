@@ -2,8 +2,8 @@
   import { changePlatform, type LtiRefusal, type Platform } from '../../../api/site/lti';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { formatAgo, formatMoment } from '../../../lib/format';
-  import { toaster } from '../../../lib/toast.svelte';
+  import { formatAgo, formatMoment } from '../../../utilities/format';
+  import { toaster } from '../../../utilities/toast.svelte';
   import { m } from '../../../paraglide/messages';
   import { describeRefusal } from '../refusal-texts';
 

@@ -5,7 +5,7 @@
   import Icon from '../../../components/Icon.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { parseUrl } from '../../../lib/routing/route';
+  import { parseUrl } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
   import { addressOf, type Health } from '../health.svelte';
   import { addNode, explainRefusal, nodeUrl, planAddition, type Plan } from './machine-changes';

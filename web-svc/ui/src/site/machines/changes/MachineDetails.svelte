@@ -3,7 +3,7 @@
   import Dialog from '../../../components/Dialog.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { formatBytes } from '../../../lib/format';
+  import { formatBytes } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
   import type { Machine } from '../health.svelte';
   import { nameMachine } from './machine-changes';

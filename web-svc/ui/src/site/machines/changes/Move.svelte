@@ -4,7 +4,7 @@
   import Notice from '../../../components/feedback/Notice.svelte';
   import ProgressBar from '../../../components/feedback/ProgressBar.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { formatAbout, formatBytes, formatBytesOf, formatList } from '../../../lib/format';
+  import { formatAbout, formatBytes, formatBytesOf, formatList } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
   import type { Health, Machine, StorageNode } from '../health.svelte';
   import { abort, controlMove, explainChange } from './machine-changes';

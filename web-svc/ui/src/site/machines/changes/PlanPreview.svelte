@@ -1,7 +1,7 @@
 <script lang="ts">
   import { TriangleAlert } from 'lucide';
   import Icon from '../../../components/Icon.svelte';
-  import { formatBytes, formatList, regionalLocale } from '../../../lib/format';
+  import { formatBytes, formatList, regionalLocale } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
   import type { Health } from '../health.svelte';
   import type { Plan } from './machine-changes';

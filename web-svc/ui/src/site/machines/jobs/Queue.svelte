@@ -3,9 +3,9 @@
   import Notice from '../../../components/feedback/Notice.svelte';
   import ProgressBar from '../../../components/feedback/ProgressBar.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { formatPercent } from '../../../lib/format';
-  import { watchPath } from '../../../lib/routing/route';
-  import { toaster } from '../../../lib/toast.svelte';
+  import { formatPercent } from '../../../utilities/format';
+  import { watchPath } from '../../../utilities/routing/route';
+  import { toaster } from '../../../utilities/toast.svelte';
   import { m } from '../../../paraglide/messages';
   import type { Health } from '../health.svelte';
   import type { ChosenVideo } from './timeline-rows';

@@ -1,7 +1,7 @@
 <!-- The speech recognition of each process that makes automatic captions. -->
 <script lang="ts">
   import ProgressBar from '../../../components/feedback/ProgressBar.svelte';
-  import { formatPercent } from '../../../lib/format';
+  import { formatPercent } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
   import type { Health } from '../health.svelte';
   import ParakeetNote from './ParakeetNote.svelte';

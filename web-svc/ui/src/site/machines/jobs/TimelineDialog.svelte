@@ -6,8 +6,8 @@
   import Notice from '../../../components/feedback/Notice.svelte';
   import CopyField from '../../../components/fields/CopyField.svelte';
   import Icon from '../../../components/Icon.svelte';
-  import { formatMoment } from '../../../lib/format';
-  import { repeat } from '../../../lib/repeat';
+  import { formatMoment } from '../../../utilities/format';
+  import { repeat } from '../../../utilities/repeat';
   import { m } from '../../../paraglide/messages';
   import { barOf, type ChosenVideo, describeStep, describeTotal, formatElapsed, stepName, type Timeline } from './timeline-rows';
 

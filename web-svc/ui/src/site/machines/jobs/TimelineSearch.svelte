@@ -2,7 +2,7 @@
   import { api, bodyOf } from '../../../api/operations';
   import { explain } from '../../../api/problem';
   import Notice from '../../../components/feedback/Notice.svelte';
-  import { formatMoment } from '../../../lib/format';
+  import { formatMoment } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
   import type { ChosenVideo } from './timeline-rows';
 

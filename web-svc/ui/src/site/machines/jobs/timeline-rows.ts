@@ -1,7 +1,7 @@
 /** Turns the steps of a timeline into texts and bars. */
 
 import type { components } from '../../../api/schema';
-import { clampShare, formatUnit, regionalLocale } from '../../../lib/format';
+import { clampShare, formatUnit, regionalLocale } from '../../../utilities/format';
 import { m } from '../../../paraglide/messages';
 
 export type Timeline = components['schemas']['WorkTimeline'];

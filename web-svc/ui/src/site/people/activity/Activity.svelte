@@ -9,9 +9,9 @@
   import { PagedList } from '../../../video/lists/paged-list.svelte';
   import Avatar from '../../../components/Avatar.svelte';
   import EmptyState from '../../../components/feedback/EmptyState.svelte';
-  import { formatAgo, formatDate, formatMoment, regionalLocale } from '../../../lib/format';
-  import { navigation } from '../../../lib/routing/navigation.svelte';
-  import { activityPath, collectionPath, streamPath, watchPath } from '../../../lib/routing/route';
+  import { formatAgo, formatDate, formatMoment, regionalLocale } from '../../../utilities/format';
+  import { navigation } from '../../../utilities/routing/navigation.svelte';
+  import { activityPath, collectionPath, streamPath, watchPath } from '../../../utilities/routing/route';
   import { session } from '../../../api/session.svelte';
   import { m } from '../../../paraglide/messages';
   import Gate from '../../../components/feedback/Gate.svelte';

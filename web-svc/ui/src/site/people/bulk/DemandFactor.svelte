@@ -7,7 +7,7 @@
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
   import { session } from '../../../api/session.svelte';
-  import { toaster } from '../../../lib/toast.svelte';
+  import { toaster } from '../../../utilities/toast.svelte';
   import { m } from '../../../paraglide/messages';
   import { site } from '../../../components/branding/site.svelte';
 

@@ -7,7 +7,7 @@
   import Icon from '../../../components/Icon.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { formatList } from '../../../lib/format';
+  import { formatList } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
   import NameLeaders from '../classes/NameLeaders.svelte';
   import { aboutShares } from './about-shares';

@@ -6,8 +6,8 @@
   import Icon from '../../../components/Icon.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { formatDate, formatList } from '../../../lib/format';
-  import { saveText } from '../../../lib/save-text';
+  import { formatDate, formatList } from '../../../utilities/format';
+  import { saveText } from '../../../utilities/save-text';
   import { session } from '../../../api/session.svelte';
   import { m } from '../../../paraglide/messages';
   import { explainNote, explainRow } from './row-problems';

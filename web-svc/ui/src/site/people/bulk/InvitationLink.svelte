@@ -2,7 +2,7 @@
   import type { Invitation } from '../../../api/accounts/invitations';
   import CopyField from '../../../components/fields/CopyField.svelte';
   import QrCode from '../../../components/QrCode.svelte';
-  import { formatDate } from '../../../lib/format';
+  import { formatDate } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
 
   interface Props {

@@ -6,7 +6,7 @@
   import Notice from '../../../components/feedback/Notice.svelte';
   import QrCode from '../../../components/QrCode.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { formatDate } from '../../../lib/format';
+  import { formatDate } from '../../../utilities/format';
   import { session } from '../../../api/session.svelte';
   import SendPasswordLink from '../../mail/SendPasswordLink.svelte';
   import { m } from '../../../paraglide/messages';

@@ -1,5 +1,5 @@
 import type { Group } from '../../../api/accounts/people';
-import { formatList } from '../../../lib/format';
+import { formatList } from '../../../utilities/format';
 import { m } from '../../../paraglide/messages';
 
 /** Names the videos and collections of a group without members. Empty if it has none. */

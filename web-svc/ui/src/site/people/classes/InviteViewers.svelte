@@ -3,7 +3,7 @@
   import { LEADER_USES_MAX } from '../../../api/accounts/people';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { copyText } from '../../../lib/clipboard';
+  import { copyText } from '../../../utilities/clipboard';
   import { m } from '../../../paraglide/messages';
   import InvitationLink from '../bulk/InvitationLink.svelte';
 

@@ -9,8 +9,8 @@
   import Menu, { type MenuEntry } from '../../../components/menu/Menu.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { formatDate } from '../../../lib/format';
-  import { toaster } from '../../../lib/toast.svelte';
+  import { formatDate } from '../../../utilities/format';
+  import { toaster } from '../../../utilities/toast.svelte';
   import { m } from '../../../paraglide/messages';
   import InvitationLink from '../bulk/InvitationLink.svelte';
   import PasswordLink from '../bulk/PasswordLink.svelte';

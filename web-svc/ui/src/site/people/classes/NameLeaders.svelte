@@ -5,7 +5,7 @@
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
   import { session } from '../../../api/session.svelte';
-  import { tell } from '../../../lib/tell';
+  import { tell } from '../../../utilities/tell';
   import { m } from '../../../paraglide/messages';
 
   interface Props {

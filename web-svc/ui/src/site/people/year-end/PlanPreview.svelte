@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { YearPlan, YearPreview, YearProblem } from '../../../api/accounts/year-end';
-  import { formatList } from '../../../lib/format';
+  import { formatList } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
 
   interface Props {

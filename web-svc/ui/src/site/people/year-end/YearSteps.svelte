@@ -7,7 +7,7 @@
   import Notice from '../../../components/feedback/Notice.svelte';
   import ProgressBar from '../../../components/feedback/ProgressBar.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { formatDate } from '../../../lib/format';
+  import { formatDate } from '../../../utilities/format';
   import { session } from '../../../api/session.svelte';
   import TryAgain from '../../../components/feedback/TryAgain.svelte';
   import { m } from '../../../paraglide/messages';

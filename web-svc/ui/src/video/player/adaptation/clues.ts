@@ -1,6 +1,6 @@
 /** Reads what the browser knows about its line and its screen. It needs no player. */
 
-import { readChoice } from '../../../lib/storage';
+import { readChoice } from '../../../utilities/storage';
 import { firstRate_bps } from './first-rate';
 import { usefulSizes, type Size } from './useful-sizes';
 

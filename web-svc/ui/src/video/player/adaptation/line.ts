@@ -4,7 +4,7 @@
  */
 
 import shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
-import { saveChoice } from '../../../lib/storage';
+import { saveChoice } from '../../../utilities/storage';
 import { takeManifest } from '../network/first-files';
 import { guessedRate_bps, RATE_KEY } from './clues';
 import { Download, type Progress } from './download';

@@ -1,6 +1,6 @@
 <script lang="ts">
   import Dialog from '../../../components/Dialog.svelte';
-  import { tell } from '../../../lib/tell';
+  import { tell } from '../../../utilities/tell';
   import { m } from '../../../paraglide/messages';
   import { ASPECTS, captionStyle, type Aspect, type CHOICES } from './caption-style.svelte';
   import CueText from './CueText.svelte';

@@ -1,6 +1,6 @@
 /** The look of captions, which the viewer chooses and the browser remembers. */
 
-import { readChoice, saveChoice } from '../../../lib/storage';
+import { readChoice, saveChoice } from '../../../utilities/storage';
 
 const keyOf = (aspect: Aspect): string => `tritontube-caption-${aspect}`;
 

@@ -2,7 +2,7 @@
   import type { IconNode } from 'lucide';
   import type { HTMLButtonAttributes } from 'svelte/elements';
   import Icon from '../../../components/Icon.svelte';
-  import { singleKeys } from '../../../lib/keyboard/single-keys.svelte';
+  import { singleKeys } from '../../../utilities/keyboard/single-keys.svelte';
 
   interface Props extends HTMLButtonAttributes {
     /** The accessible name, which the tooltip repeats. */

@@ -1,6 +1,6 @@
 <!-- Dots above the timeline. The keyboard and screen readers find the same moments in the comments. -->
 <script lang="ts">
-  import { clampShare } from '../../../lib/format';
+  import { clampShare } from '../../../utilities/format';
   import type { PlayerState } from '../player-state.svelte';
 
   const { player }: { player: PlayerState } = $props();

@@ -15,7 +15,7 @@
     VolumeX,
   } from 'lucide';
   import Icon from '../../../components/Icon.svelte';
-  import { formatDuration } from '../../../lib/format';
+  import { formatDuration } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
   import { chooseAirPlayDevice, followAirPlay } from '../browsers/airplay';
   import type { Chapter } from '../chapters';

@@ -4,8 +4,8 @@
   import { flushSync, tick } from 'svelte';
   import Icon from '../../../components/Icon.svelte';
   import { focusFirstEntry } from '../../../components/menu/menu-focus';
-  import { usesKeyboard } from '../../../lib/keyboard/focus';
-  import { singleKeys } from '../../../lib/keyboard/single-keys.svelte';
+  import { usesKeyboard } from '../../../utilities/keyboard/focus';
+  import { singleKeys } from '../../../utilities/keyboard/single-keys.svelte';
   import { m } from '../../../paraglide/messages';
   import CaptionStyleDialog from '../captions/CaptionStyleDialog.svelte';
   import { settingsOf, type Adjustable, type Setting } from './settings';

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { Settings } from 'lucide';
-  import { formatNumber } from '../../../lib/format';
-  import { loadOrExplain } from '../../../lib/load-code';
+  import { formatNumber } from '../../../utilities/format';
+  import { loadOrExplain } from '../../../utilities/load-code';
   import { m } from '../../../paraglide/messages';
   import BarButton from './BarButton.svelte';
   import type { Adjustable } from './settings';

@@ -1,6 +1,6 @@
 /** Carries out actions on the player, and says in a word what was done. */
 
-import { formatDuration, formatPercent } from '../../../lib/format';
+import { formatDuration, formatPercent } from '../../../utilities/format';
 import { m } from '../../../paraglide/messages';
 import { neighbourStart_s, type Chapter } from '../chapters';
 import { belongsToControl, type PlayerAction } from './shortcuts';

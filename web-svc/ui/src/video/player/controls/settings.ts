@@ -3,7 +3,7 @@
 import { AudioLines, Captions, Gauge, Sparkles, type IconNode } from 'lucide';
 import { captionName } from '../../../api/captions/caption-names';
 import type { Caption } from '../../../api/video';
-import { formatNumber } from '../../../lib/format';
+import { formatNumber } from '../../../utilities/format';
 import { m } from '../../../paraglide/messages';
 import type { CaptionChoice } from '../captions/captions.svelte';
 import { RATES, rememberSpeed, setSpeed } from '../device/speed';

@@ -3,7 +3,7 @@
   import { tick, untrack } from 'svelte';
   import { languageName, preferred } from '../../../api/captions/caption-names';
   import type { Caption } from '../../../api/video';
-  import { translation } from '../../../lib/translation.svelte';
+  import { translation } from '../../../utilities/translation.svelte';
   import { m } from '../../../paraglide/messages';
   import { loadTrackCues } from '../captions/caption-cues';
   import type { PlayerState } from '../player-state.svelte';

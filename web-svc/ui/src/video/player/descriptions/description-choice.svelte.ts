@@ -1,7 +1,7 @@
 /** The viewer's wish for descriptions, and the audio track that fits it. */
 
 import { inLanguage } from '../../../api/captions/caption-names';
-import { readChoice, saveChoice } from '../../../lib/storage';
+import { readChoice, saveChoice } from '../../../utilities/storage';
 import type { AudioTrack } from '../controls/audio-tracks';
 
 const KEY = 'tritontube-descriptions';

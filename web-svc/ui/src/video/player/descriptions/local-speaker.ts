@@ -1,6 +1,6 @@
 /** Speaks with a voice of this device. Other voices would send the text to the browser's maker. */
 
-import { regionalLocale } from '../../../lib/format';
+import { regionalLocale } from '../../../utilities/format';
 import type { Speaker } from './narrator';
 import { chooseVoice, type VoiceChoice } from './voice-choice';
 

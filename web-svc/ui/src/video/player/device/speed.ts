@@ -1,6 +1,6 @@
 /** The speed at which this browser plays videos. Live videos and editors begin at the normal speed. */
 
-import { readChoice, saveChoice } from '../../../lib/storage';
+import { readChoice, saveChoice } from '../../../utilities/storage';
 
 export const RATES = [0.5, 0.75, 1, 1.25, 1.5, 1.75, 2];
 

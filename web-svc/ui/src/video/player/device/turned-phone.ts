@@ -1,4 +1,4 @@
-import { focusedField } from '../../../lib/routing/navigation.svelte';
+import { focusedField } from '../../../utilities/routing/navigation.svelte';
 
 /** The same query as in turned-phone.css. */
 const TURNED = '(max-width: 59.99rem) and (max-height: 30rem) and (min-aspect-ratio: 3 / 2)';

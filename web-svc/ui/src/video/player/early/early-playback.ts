@@ -1,7 +1,7 @@
 /** Plays all of a video that is being encoded: follows the growth of its ladder, and pauses if the server cannot keep up. */
 
 import shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
-import { launchHeaders, needsToken } from '../../../lib/routing/launch';
+import { launchHeaders, needsToken } from '../../../utilities/routing/launch';
 import { heldBack_ms, isPending } from '../adaptation/download';
 import { isLoading } from '../adaptation/line';
 import { EncoderPace } from './encoder-pace';

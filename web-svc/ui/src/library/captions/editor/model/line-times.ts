@@ -1,7 +1,7 @@
 /** The times of a line, as people read and type them. Pure. */
 
 import type { TextKind } from '../../../../api/video';
-import { formatDuration, parseDuration } from '../../../../lib/format';
+import { formatDuration, parseDuration } from '../../../../utilities/format';
 import type { TimedText } from '../../caption-texts';
 
 /** "1:30" or "1:30.25". */

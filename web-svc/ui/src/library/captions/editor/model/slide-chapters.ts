@@ -1,7 +1,7 @@
 /** Proposes chapters from the titles of slides, and writes them into a description, where the server finds them. Pure. */
 
 import type { Video } from '../../../../api/video';
-import { formatDuration } from '../../../../lib/format';
+import { formatDuration } from '../../../../utilities/format';
 import type { TimedText } from '../../caption-texts';
 import { slideLines, spelling } from '../../descriptions/slide-draft';
 import { parseTime } from './line-times';

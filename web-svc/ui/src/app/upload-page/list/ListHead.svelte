@@ -1,10 +1,10 @@
 <!-- Says how many files have arrived, wait or failed. It reports success only if every file is there. -->
 <script lang="ts">
   import { connection } from '../../../api/offline/connection.svelte';
-  import { formatAbout, formatBytes, formatNumber } from '../../../lib/format';
-  import { launch } from '../../../lib/routing/launch';
+  import { formatAbout, formatBytes, formatNumber } from '../../../utilities/format';
+  import { launch } from '../../../utilities/routing/launch';
   import { m } from '../../../paraglide/messages';
-  import { timeLeft } from '../../../video/transfer/transfer';
+  import { timeLeft } from '../../../video/file-sender/transfer';
   import type { Tally } from '../queue/tally';
   import { uploadQueue as queue } from '../upload-queue.svelte';
 

@@ -4,8 +4,8 @@
   import { explain } from '../../api/problem';
   import { revealsLocation } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
-  import { watchPath } from '../../lib/routing/route';
-  import { toaster } from '../../lib/toast.svelte';
+  import { watchPath } from '../../utilities/routing/route';
+  import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import type { UploadItem } from './upload-item.svelte';
   import { uploadQueue as queue } from './upload-queue.svelte';

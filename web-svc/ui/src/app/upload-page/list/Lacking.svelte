@@ -2,7 +2,7 @@
 <script lang="ts">
   import { CircleAlert } from 'lucide';
   import Icon from '../../../components/Icon.svelte';
-  import { saveText } from '../../../lib/save-text';
+  import { saveText } from '../../../utilities/save-text';
   import { m } from '../../../paraglide/messages';
   import type { Tally } from '../queue/tally';
   import { uploadQueue as queue } from '../upload-queue.svelte';

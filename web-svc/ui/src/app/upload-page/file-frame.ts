@@ -1,6 +1,6 @@
 /** A picture from a video file, drawn by the browser, because the server has none during the upload. */
 
-import { oneAtATime } from '../../lib/one-at-a-time';
+import { oneAtATime } from '../../utilities/one-at-a-time';
 
 const WIDTH_PX = 320;
 const STEP_TIMEOUT_MS = 5_000;

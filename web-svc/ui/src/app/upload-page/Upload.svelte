@@ -8,8 +8,8 @@
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
   import ProgressBar from '../../components/feedback/ProgressBar.svelte';
-  import { launch } from '../../lib/routing/launch';
-  import { watchPath } from '../../lib/routing/route';
+  import { launch } from '../../utilities/routing/launch';
+  import { watchPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import Lacking from './list/Lacking.svelte';
   import LeftOut from './list/LeftOut.svelte';
@@ -24,7 +24,7 @@
   import Destination from './collect/Destination.svelte';
   import { destinations, loadDestination } from './collect/destinations.svelte';
   import DropZone from './DropZone.svelte';
-  import { CAPTION_TYPES, VIDEO_TYPES } from '../../video/transfer/dropped-files';
+  import { CAPTION_TYPES, VIDEO_TYPES } from '../../video/file-sender/dropped-files';
   import UploadDetails from './UploadDetails.svelte';
   import type { UploadItem } from './upload-item.svelte';
   import { uploadQueue as queue } from './upload-queue.svelte';

@@ -1,11 +1,11 @@
 /** All files of this visit. Lives as long as the tab, so that uploads continue while people look at other pages. */
 
 import { isOwnerSignedIn } from '../../api/offline/kept-work';
-import { formatNumber } from '../../lib/format';
-import { oneAtATime } from '../../lib/one-at-a-time';
-import { toaster } from '../../lib/toast.svelte';
+import { formatNumber } from '../../utilities/format';
+import { oneAtATime } from '../../utilities/one-at-a-time';
+import { toaster } from '../../utilities/toast.svelte';
 import { m } from '../../paraglide/messages';
-import type { Dropped } from '../../video/transfer/dropped-files';
+import type { Dropped } from '../../video/file-sender/dropped-files';
 import { groupFiles } from './collect/file-groups';
 import { hasFile, sortIn, type Match } from './queue/intake';
 import { saveList, takeEarlierItems } from './queue/saved-list';

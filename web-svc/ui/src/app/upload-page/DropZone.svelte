@@ -1,8 +1,8 @@
 <script lang="ts">
   import { Film, FolderOpen, Plus, Upload, Video } from 'lucide';
   import Icon from '../../components/Icon.svelte';
-  import { launch } from '../../lib/routing/launch';
-  import { recordPath } from '../../lib/routing/route';
+  import { launch } from '../../utilities/routing/launch';
+  import { recordPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import { uploadQueue as queue } from './upload-queue.svelte';
 

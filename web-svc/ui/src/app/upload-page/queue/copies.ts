@@ -6,7 +6,7 @@ import { api, bodyOf, patiently } from '../../../api/operations';
 import { isGone } from '../../../api/problem';
 import { session } from '../../../api/session.svelte';
 import type { Video } from '../../../api/video';
-import { piecesOf } from '../../../video/transfer/file-content';
+import { piecesOf } from '../../../video/file-sender/file-content';
 import { untilAnswered, type Retrying } from './until-answered';
 
 /** The server knows the hash of each part of this length. */

@@ -5,11 +5,11 @@ import { explain, isGone, RequestFailed, statusOf, type Explanation } from '../.
 import { isActive, titleFromFileName, type Video } from '../../api/video';
 import { session } from '../../api/session.svelte';
 import { findDuplicate, sendCaptions } from './after-upload';
-import { addSample, rateOf, type Sample } from '../../video/transfer/transfer';
-import { forgetUpload, hashStart, hasOtherDate, isSameFile, rememberUpload, type UnfinishedUpload } from '../../video/transfer/unfinished-uploads';
-import { createUpload, explainUpload, sendFile, type Transfer } from '../../video/transfer/upload-request';
+import { addSample, rateOf, type Sample } from '../../video/file-sender/transfer';
+import { forgetUpload, hashStart, hasOtherDate, isSameFile, rememberUpload, type UnfinishedUpload } from '../../video/file-sender/unfinished-uploads';
+import { createUpload, explainUpload, sendFile, type Transfer } from '../../video/file-sender/upload-request';
 import { VideoDraft } from './video-draft.svelte';
-import { oneAtATime } from '../../lib/one-at-a-time';
+import { oneAtATime } from '../../utilities/one-at-a-time';
 import type { Folder } from './collect/folder';
 import { findCopies, replacesUpload } from './queue/copies';
 import type { Candidate } from './queue/intake';

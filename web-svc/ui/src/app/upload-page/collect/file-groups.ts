@@ -2,7 +2,7 @@
 
 import type { NewCaption } from '../../../api/client';
 import { titleFromFileName } from '../../../api/video';
-import { isCaptionFile, isHiddenName, mayBeVideo } from '../../../video/transfer/dropped-files';
+import { isCaptionFile, isHiddenName, mayBeVideo } from '../../../video/file-sender/dropped-files';
 
 export interface ChosenVideo {
   file: File;

@@ -1,11 +1,11 @@
 /** Decides for each chosen file if it is new, continues a row of the list, or may be in the list already. */
 
-import { launch } from '../../../lib/routing/launch';
+import { launch } from '../../../utilities/routing/launch';
 import type { ChosenVideo, FileGroup } from '../collect/file-groups';
 import { Folder } from '../collect/folder';
 import { UploadItem } from '../upload-item.svelte';
 import { inSlices } from './in-slices';
-import { haveSameBytes } from '../../../video/transfer/file-content';
+import { haveSameBytes } from '../../../video/file-sender/file-content';
 import { sendCaptions } from '../after-upload';
 import { findCopies } from './copies';
 

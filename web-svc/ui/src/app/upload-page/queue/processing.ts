@@ -4,7 +4,7 @@ import { getVideo } from '../../../api/client';
 import { followVideo } from '../../../api/live';
 import { overload } from '../../../api/overload';
 import { isGone } from '../../../api/problem';
-import { repeat } from '../../../lib/repeat';
+import { repeat } from '../../../utilities/repeat';
 import type { UploadItem } from '../upload-item.svelte';
 import type { Video } from '../../../api/video';
 

@@ -5,8 +5,8 @@ import { keep, keptKeys, newKey, readKept } from '../../../api/offline/kept-work
 import type { Explanation } from '../../../api/problem';
 import { session } from '../../../api/session.svelte';
 import type { Visibility } from '../../../api/video';
-import { forgetUpload, idsInOtherTabs, listUploads, type UnfinishedUpload } from '../../../video/transfer/unfinished-uploads';
-import { findOffset } from '../../../video/transfer/upload-request';
+import { forgetUpload, idsInOtherTabs, listUploads, type UnfinishedUpload } from '../../../video/file-sender/unfinished-uploads';
+import { findOffset } from '../../../video/file-sender/upload-request';
 import { UploadItem } from '../upload-item.svelte';
 import type { Details } from '../video-draft.svelte';
 import { inSlices } from './in-slices';

@@ -1,6 +1,6 @@
 /** Remembers unfinished uploads in the browser, so that they can continue after a reload or a crash. */
 
-import { choiceKeys, readChoice, saveChoice } from '../../lib/storage';
+import { choiceKeys, readChoice, saveChoice } from '../../utilities/storage';
 
 export interface UnfinishedUpload {
   id: string;

@@ -1,5 +1,5 @@
 import { RequestFailed } from '../../../api/problem';
-import { isWorthRetrying } from '../../../video/transfer/upload-request';
+import { isWorthRetrying } from '../../../video/file-sender/upload-request';
 
 const RETRY_MS = 5_000;
 

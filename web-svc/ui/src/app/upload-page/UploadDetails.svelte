@@ -2,8 +2,8 @@
   import { DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX } from '../../api/video';
   import CopyField from '../../components/fields/CopyField.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
-  import { launch } from '../../lib/routing/launch';
-  import { watchPath } from '../../lib/routing/route';
+  import { launch } from '../../utilities/routing/launch';
+  import { watchPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import Audience from '../../video/audience/Audience.svelte';

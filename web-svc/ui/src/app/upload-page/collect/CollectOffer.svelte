@@ -4,8 +4,8 @@
   import Icon from '../../../components/Icon.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { navigation } from '../../../lib/routing/navigation.svelte';
-  import { collectionPath } from '../../../lib/routing/route';
+  import { navigation } from '../../../utilities/routing/navigation.svelte';
+  import { collectionPath } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
   import type { UploadItem } from '../upload-item.svelte';
   import { createDestination, moveUploads } from './destinations.svelte';

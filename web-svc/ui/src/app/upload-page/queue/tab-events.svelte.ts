@@ -5,10 +5,10 @@ import { whenVideoChanges } from '../../../api/client';
 import { connection } from '../../../api/offline/connection.svelte';
 import { isOwnerSignedIn } from '../../../api/offline/kept-work';
 import { session } from '../../../api/session.svelte';
-import { toaster } from '../../../lib/toast.svelte';
-import { answerOtherTabs } from '../../../video/transfer/unfinished-uploads';
-import { uploadStatus } from '../../../video/transfer/upload-status.svelte';
-import { keepScreenOn } from '../../../video/transfer/wake-lock';
+import { toaster } from '../../../utilities/toast.svelte';
+import { answerOtherTabs } from '../../../video/file-sender/unfinished-uploads';
+import { uploadStatus } from '../../../video/file-sender/upload-status.svelte';
+import { keepScreenOn } from '../../../video/file-sender/wake-lock';
 import { OWN_LIST } from './saved-list';
 import type { UploadQueue } from '../upload-queue.svelte';
 

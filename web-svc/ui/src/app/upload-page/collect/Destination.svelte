@@ -2,8 +2,8 @@
   import { Layers, Share2 } from 'lucide';
   import type { Collection } from '../../../api/library/collections';
   import Icon from '../../../components/Icon.svelte';
-  import { launch } from '../../../lib/routing/launch';
-  import { collectionPath } from '../../../lib/routing/route';
+  import { launch } from '../../../utilities/routing/launch';
+  import { collectionPath } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
   import { whoCanWatch } from '../../../video/audience/who-can-watch';
 

@@ -5,20 +5,20 @@
   import { isPlayable, isTranscribing, readyIn_ms, thumbnailUrl, type Video } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
   import ProgressBar from '../../components/feedback/ProgressBar.svelte';
-  import { formatAbout, formatBytes, formatBytesOf, formatPercent, formatRough } from '../../lib/format';
-  import { launch } from '../../lib/routing/launch';
-  import { watchPath } from '../../lib/routing/route';
+  import { formatAbout, formatBytes, formatBytesOf, formatPercent, formatRough } from '../../utilities/format';
+  import { launch } from '../../utilities/routing/launch';
+  import { watchPath } from '../../utilities/routing/route';
   import { frameOf } from './file-frame';
   import { m } from '../../paraglide/messages';
   import { widestVisibility } from '../../video/audience/reach';
   import { copyLink, shareVideo } from '../../library/sharing/share-video';
   import { whoCanWatch } from '../../video/audience/who-can-watch';
   import { homeOf, sharedOf } from './collect/destinations.svelte';
-  import { timeLeft } from '../../video/transfer/transfer';
+  import { timeLeft } from '../../video/file-sender/transfer';
   import type { UploadItem } from './upload-item.svelte';
   import UploadNotes from './UploadNotes.svelte';
   import { uploadQueue as queue } from './upload-queue.svelte';
-  import { explainSetback, inOneLine } from '../../video/transfer/upload-request';
+  import { explainSetback, inOneLine } from '../../video/file-sender/upload-request';
 
   interface Props {
     item: UploadItem;

@@ -4,14 +4,14 @@ import { audienceOf, type AudienceChoice } from '../../api/library/audiences';
 import { changeVideo } from '../../api/client';
 import { explain, noAnswer, statusOf, type Explanation } from '../../api/problem';
 import type { Video, VideoPatch, Visibility } from '../../api/video';
-import { launch } from '../../lib/routing/launch';
+import { launch } from '../../utilities/routing/launch';
 import { session } from '../../api/session.svelte';
-import { readChoice, saveChoice } from '../../lib/storage';
+import { readChoice, saveChoice } from '../../utilities/storage';
 import { site } from '../../components/branding/site.svelte';
-import { isWorthRetrying } from '../../video/transfer/upload-request';
+import { isWorthRetrying } from '../../video/file-sender/upload-request';
 import { connection } from '../../api/offline/connection.svelte';
 import { keepDetails, unsentDetails } from '../../api/offline/unsent-details';
-import { oneAtATime } from '../../lib/one-at-a-time';
+import { oneAtATime } from '../../utilities/one-at-a-time';
 
 export interface Details extends AudienceChoice {
   title: string;
