@@ -21,6 +21,7 @@ pub use manifests::presentation::{
 };
 pub use manifests::text_rendition::TextRendition;
 pub use plan::audio_blocks::{BLOCK_SAMPLES, SAMPLE_RATE, block_boundaries};
+pub use plan::copy_plan::CopyPlan;
 pub use plan::cut_plan::{CutError, CutPlan, Run, runs};
 pub use plan::frame_rate::{FrameRate, UnknownFrameRate};
 pub use plan::grid::{Chunk, Grid};

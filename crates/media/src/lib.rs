@@ -23,6 +23,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use crate::{
+    encode::bitstream_copy::LastTrack,
     ffmpeg::{
         permits::{EncodingMemory, Permits},
         precedence::Precedence,
@@ -86,12 +87,21 @@ pub struct Pipeline {
     chosen_posters: Permits,
     encoding_memory: EncodingMemory,
     precedence: Precedence,
-    /// True if workers of version 0.4.0 have to follow the plans.
-    has_older_workers: bool,
-    /// True if workers of version 0.5.0 or an earlier one have to follow the plans.
-    keeps_earlier_filters: bool,
+    workers: Workers,
+    last_track: LastTrack,
     /// True if the plans leave broken sound as it is.
     keeps_sound: bool,
+}
+
+/// The oldest workers that have to follow the plans, from older to newer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Workers {
+    /// Version 0.4.0.
+    BeforeTuning,
+    /// Version 0.5.0.
+    BeforeFilters,
+    BeforeCopyPlans,
+    Current,
 }
 
 /// The settings of a [`Pipeline`].
@@ -256,8 +266,8 @@ impl Pipeline {
             chosen_posters,
             encoding_memory,
             precedence,
-            has_older_workers: false,
-            keeps_earlier_filters: false,
+            workers: Workers::Current,
+            last_track: LastTrack::default(),
             keeps_sound: false,
         })
     }
@@ -265,18 +275,28 @@ impl Pipeline {
     /// The same pipeline, whose probes and plans use nothing that version 0.4.0 does not know.
     #[must_use]
     pub fn for_older_workers(&self) -> Self {
-        Self { has_older_workers: true, ..self.with_earlier_filters() }
+        Self { workers: Workers::BeforeTuning, ..self.clone() }
     }
 
     /// The same pipeline, whose probes and plans use no filter that version 0.5.0 does not know.
     #[must_use]
     pub fn with_earlier_filters(&self) -> Self {
-        Self { keeps_earlier_filters: true, ..self.clone() }
+        Self { workers: Workers::BeforeFilters, ..self.clone() }
+    }
+
+    /// The same pipeline, whose plans have no [`CopyPlan`].
+    #[must_use]
+    pub fn with_earlier_copies(&self) -> Self {
+        Self { workers: Workers::BeforeCopyPlans, ..self.clone() }
+    }
+
+    fn copies_freely(&self) -> bool {
+        self.tunes() && self.workers > Workers::BeforeCopyPlans
     }
 
     /// Returns true if plans get a [`Tuning`].
     fn tunes(&self) -> bool {
-        !self.settings.full_ladder && !self.has_older_workers
+        !self.settings.full_ladder && self.workers > Workers::BeforeTuning
     }
 
     /// The same pipeline for background work. It yields to the first chunks of new videos, and to early pieces.

@@ -81,7 +81,8 @@ impl LibraryParts {
     /// The pipeline for probes and plans. All processes have to understand their results.
     pub(crate) fn planner(&self) -> Pipeline {
         if self.membership.require(Feature::WholeRecordings).is_ok() {
-            self.pipeline.clone()
+            let is_current = self.membership.require(Feature::CheapUploads).is_ok();
+            if is_current { self.pipeline.clone() } else { self.pipeline.with_earlier_copies() }
         } else if self.membership.require(Feature::TunedEncoding).is_ok() {
             self.pipeline.with_earlier_filters()
         } else {

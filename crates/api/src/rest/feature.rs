@@ -67,11 +67,13 @@ pub enum Feature {
     WatchAgain,
     /// Plans that keep the proportions of all frames, and the voices of all channels.
     WholeRecordings,
+    /// Plans that copy more sources and store the copy once, and videos that are encoded when people watch them.
+    CheapUploads,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 32] = [
+    pub const ALL: [Self; 33] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -104,6 +106,7 @@ impl Feature {
         Self::Assignments,
         Self::WatchAgain,
         Self::WholeRecordings,
+        Self::CheapUploads,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -141,6 +144,7 @@ impl Feature {
             Self::Assignments => "assignments",
             Self::WatchAgain => "watch-again",
             Self::WholeRecordings => "whole-recordings",
+            Self::CheapUploads => "cheap-uploads",
         }
     }
 
@@ -179,6 +183,7 @@ impl Feature {
             Self::Assignments => "hide instructions, send wrong reminders, and drop earlier assignments",
             Self::WatchAgain => "count people as finished who have watched only the former file",
             Self::WholeRecordings => "stretch parts of a video, and leave out channels of its sound",
+            Self::CheapUploads => "serve broken segments of copied videos, and stall videos that wait for viewers",
         }
     }
 
@@ -217,6 +222,7 @@ impl Feature {
             Self::Assignments => "Using instructions, reminders or more than ten assignments",
             Self::WatchAgain => "Asking people to watch a new file again",
             Self::WholeRecordings => "Keeping all shapes and all channels of a recording",
+            Self::CheapUploads => "Storing copies once, and encoding videos when they are watched",
         }
     }
 }

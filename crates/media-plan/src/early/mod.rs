@@ -2,7 +2,8 @@
 //! the start, but a segment is only made when a player asks for it.
 //!
 //! The early video has one size and a fast encoder. Its segments are halves of the plan's, so that a jump shows a picture soon,
-//! and players can change to the ladder at any of the plan's boundaries. The early audio has the segments of the final audio,
+//! and players can change to the ladder at any of the plan's boundaries. With a [`CopyPlan`](crate::CopyPlan), it is the passthrough.
+//! The early audio has the segments of the final audio,
 //! and stands in for those that do not exist yet.
 
 mod piece;
@@ -37,20 +38,25 @@ impl Plan {
     pub fn with_early(self) -> Self {
         let video = &self.info.video;
         let pixels = u64::from(video.width) * u64::from(video.height) * video.frames;
-        let is_slow = pixels >= PIXELS_MIN || video.frame_rate.seconds(video.frames) >= LONG_SECONDS;
+        let has_heavy_frames = pixels >= PIXELS_MIN && (self.copy.is_none() || self.rungs.len() > 1);
+        let is_slow = has_heavy_frames || video.frame_rate.seconds(video.frames) >= LONG_SECONDS;
         let has_later_segments = self.grid.segments().len() > 2;
         let early = if is_slow && has_later_segments && !self.info.is_read_in_order { self.early_rung() } else { None };
         Self { early, ..self }
     }
 
     fn early_rung(&self) -> Option<Rung> {
+        let name = EarlyTrack::Video.rendition();
+        if self.copy.is_some() {
+            return self.rungs.first().map(|top| Rung { name, ..*top });
+        }
         let video = &self.info.video;
         let has_text = self.is_quiet || self.info.middle == Sight::Slide;
         let lines_min = if has_text { QUIET_LINES_MIN } else { LINES_MIN };
         let rungs = ladder(video.width, video.height, video.frame_rate);
         let rung = rungs.iter().rfind(|rung| rung.width.min(rung.height) >= lines_min).or(rungs.first())?;
         let maxrate_bps = rung.maxrate_bps.min(MAXRATE_BPS_MAX);
-        Some(Rung { name: EarlyTrack::Video.rendition(), maxrate_bps, ..*rung })
+        Some(Rung { name, maxrate_bps, ..*rung })
     }
 
     /// The number of segments of an early rendition, or 0 if the plan does not have it.
@@ -66,6 +72,9 @@ impl Plan {
 
     /// The number of frames in each segment of the early video.
     pub(crate) fn early_frames(&self) -> Vec<u32> {
+        if self.copy.is_some() {
+            return self.top_segments();
+        }
         let fps = self.info.video.frame_rate.fps();
         self.grid.segments().into_iter().flat_map(|frames| divide(frames, fps)).collect()
     }

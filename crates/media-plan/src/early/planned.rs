@@ -28,11 +28,10 @@ impl Presentation {
 
     /// The ladder and the audio of a plan, with estimates for the values that only the encoder knows.
     pub fn planned(generation: Generation, plan: &Plan) -> Self {
-        let frames: Vec<u32> = plan.grid.chunks.iter().flat_map(|chunk| chunk.segments.clone()).collect();
-        let video = plan.rungs.iter().map(|rung| {
-            let codecs = if rung.width * rung.height <= 1920 * 1080 { FULL_HD_CODECS } else { LARGE_CODECS };
-            planned_video(plan, rung, codecs, &frames)
-        });
+        // Early segments can stand in only for segments that are at least as long.
+        let count = if plan.has_long_copy() { 1 } else { plan.rungs.len() };
+        let frames = plan.top_segments();
+        let video = plan.rungs.iter().take(count).map(|rung| planned_video(plan, rung, codecs_of(rung), &frames));
         let audio = planned_audio(plan, |position| RenditionName::audio(position.into()));
         Self::of_whole_tracks(generation, video.collect(), audio)
     }
@@ -52,11 +51,19 @@ impl Presentation {
     }
 }
 
+fn codecs_of(rung: &Rung) -> &'static str {
+    if rung.width * rung.height <= 1920 * 1080 { FULL_HD_CODECS } else { LARGE_CODECS }
+}
+
 fn planned_video(plan: &Plan, rung: &Rung, codecs: &str, frames: &[u32]) -> VideoRendition {
     let video = &plan.info.video;
     let rate = video.frame_rate;
     let ticks = frames.iter().map(|frames| u64::from(*frames) * u64::from(rate.frame_ticks()));
-    let bps = if plan.is_quiet { rung.maxrate_bps / QUIET_CAP_DIVISOR } else { rung.maxrate_bps };
+    let bps = match &plan.copy {
+        Some(copy) if rung.height == video.height => u32::try_from(copy.peak_bps).unwrap_or(u32::MAX),
+        _ if plan.is_quiet => rung.maxrate_bps / QUIET_CAP_DIVISOR,
+        _ => rung.maxrate_bps,
+    };
     VideoRendition {
         track: planned_track(rung.name.clone(), codecs, rate.timescale(), ticks, bps),
         width: rung.width,

@@ -138,8 +138,10 @@ impl Presentation {
         {
             track.drop_after_gap();
         }
-        let common = video.iter().map(|rendition| rendition.track.segments.len()).min().unwrap_or(0);
-        for rendition in &mut video {
+        let has_long_top = matches!(&video[..], [top, next, ..] if top.track.is_divided_by(&next.track));
+        let aligned = &mut video[usize::from(has_long_top)..];
+        let common = aligned.iter().map(|rendition| rendition.track.segments.len()).min().unwrap_or(0);
+        for rendition in aligned {
             rendition.track.segments.truncate(common);
         }
         if growth == Growth::Complete
@@ -173,8 +175,8 @@ impl Presentation {
     /// Prepares the playlists of a growing video for all segments that its plan will add.
     #[must_use]
     pub fn expecting(self, plan: &Plan) -> Self {
-        let frames = plan.grid.chunks.iter().flat_map(|chunk| &chunk.segments).max();
-        let seconds = plan.info.video.frame_rate.seconds(frames.copied().unwrap_or(0).into());
+        let frames = plan.top_segments().into_iter().max();
+        let seconds = plan.info.video.frame_rate.seconds(frames.unwrap_or(0).into());
         let planned = Duration::try_from_secs_f64(seconds).unwrap_or_default();
         Self { longest_segment: self.longest_segment.max(planned), ..self }
     }
@@ -207,6 +209,20 @@ impl Presentation {
             .into_iter()
             .chain(self.audio.iter().map(|audio| &audio.track))
             .collect()
+    }
+
+    /// For each segment of the best rendition, the number of the audio segment that begins with it. Empty if both have the same
+    /// numbers.
+    pub fn places_of_long_segments(&self) -> Vec<u32> {
+        let [video, audio, ..] = self.download_tracks()[..] else { return Vec::new() };
+        // The audio may end with one further segment.
+        if audio.segments.len() <= video.segments.len() + 1 {
+            return Vec::new();
+        }
+        let audio_starts = audio.starts_seconds();
+        // The audio begins at the nearest block.
+        let place = |start: f64| audio_starts.partition_point(|audio_start| *audio_start <= start + 0.1);
+        video.starts_seconds().into_iter().map(|start| u32::try_from(place(start)).unwrap_or(u32::MAX)).collect()
     }
 
     /// Returns true if the presentation contains renditions of the extra set.
@@ -264,9 +280,24 @@ impl Track {
         self.segments.iter().map(|segment| segment.duration_ticks).sum()
     }
 
+    /// Returns true if another video track has a boundary inside of one of these segments.
+    pub(crate) fn is_divided_by(&self, other: &Self) -> bool {
+        let before_last = other.segments.split_last().map_or(&[][..], |(_, others)| others);
+        self.segments.iter().zip(before_last).any(|(own, other)| own.duration_ticks > other.duration_ticks)
+    }
+
     /// The duration in seconds.
     pub fn seconds(&self) -> f64 {
         self.in_seconds(self.duration_ticks())
+    }
+
+    fn starts_seconds(&self) -> Vec<f64> {
+        let mut ticks = 0;
+        let start = |segment: &SegmentInfo| {
+            ticks += segment.duration_ticks;
+            self.in_seconds(ticks - segment.duration_ticks)
+        };
+        self.segments.iter().map(start).collect()
     }
 
     pub(crate) fn longest_segment_seconds(&self) -> f64 {

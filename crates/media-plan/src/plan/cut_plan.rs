@@ -9,7 +9,11 @@ use triton_api::{
     rest::editing::{KEEP_MAX, TimeRange},
 };
 
+use super::grid::divided;
 use crate::{FrameRate, Grid, Plan, Presentation, RenditionName};
+
+/// Only a passthrough has longer segments. A cut encodes it anew, and so can divide them.
+const COPIED_SECONDS_MAX: f64 = 12.0;
 
 /// The part of a plan that describes its cuts. The grid of such a plan counts the frames that remain.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,7 +63,7 @@ impl Plan {
         let encoded = self.encoded_rungs().iter().chain(&self.extra).map(|rung| rung.name.clone());
         let copied = encoded.filter(|name| uncut.video().iter().any(|one| one.track.name == *name)).collect();
         let cut = Some(CutPlan { keep, uncut: uncut.generation, copied });
-        Ok(Self { grid, has_passthrough: false, cut, ..self }.with_affordable_chunks())
+        Ok(Self { grid, has_passthrough: false, copy: None, cut, ..self }.with_affordable_chunks())
     }
 
     /// The kept parts, rounded to frames. Empty if the plan has no cuts.
@@ -79,8 +83,14 @@ impl Presentation {
         let Some(rendition) = self.smallest() else { return boundaries };
         let mut ticks = 0;
         for segment in &rendition.track.segments {
+            let rate = rendition.frame_rate;
+            let start = ticks / u64::from(rate.frame_ticks());
             ticks += segment.duration_ticks;
-            boundaries.push(ticks / u64::from(rendition.frame_rate.frame_ticks()));
+            let end = ticks / u64::from(rate.frame_ticks());
+            if rate.seconds(end - start) > COPIED_SECONDS_MAX {
+                boundaries.extend(divided(start..end, rate).skip(1));
+            }
+            boundaries.push(end);
         }
         boundaries
     }

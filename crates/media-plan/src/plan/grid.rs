@@ -1,5 +1,7 @@
 //! Divides a video into segments, and groups them into the chunks that jobs encode.
 
+use std::ops::Range;
+
 use serde::{Deserialize, Serialize};
 
 use super::frame_rate::FrameRate;
@@ -20,6 +22,8 @@ const TAIL_SEGMENTS: usize = 24;
 const TAIL_CHUNK_SEGMENTS: usize = 4;
 /// If each of this many chunks reads from the start, they decode the source four and a half times together.
 const FEW_CHUNKS_MAX: usize = 8;
+/// Longer segments of a passthrough are divided for the other renditions.
+const UNDIVIDED_SECONDS_MAX: f64 = 6.0;
 
 /// The segments of a video, grouped into the chunks in which they are encoded.
 ///
@@ -62,8 +66,7 @@ impl Grid {
     pub fn with_short_start(frames: u64, rate: FrameRate) -> Self {
         let gop = u64::from(rate.gop_frames());
         let segment = gop * u64::from(GOPS_PER_SEGMENT);
-        let short = (gop * FIRST_SEGMENT_QUARTERS / 4).max(1);
-        Self::with_first_segment(if frames > segment { short } else { segment }, frames, rate)
+        Self::with_first_segment(if frames > segment { short_start_frames(rate) } else { segment }, frames, rate)
     }
 
     /// Like [`Grid::with_short_start`], but the first segment is as long as the others. For video that is encoded
@@ -103,6 +106,30 @@ impl Grid {
             .collect();
         let mut first_sizes = FIRST_CHUNKS.into_iter();
         Self::grouped(&segments, |rest| first_sizes.next().unwrap_or_else(|| later_chunk_size(rest)))
+    }
+
+    /// Like [`Grid::from_boundaries`], but it divides long segments. Each chunk still begins at one of the `starts`.
+    pub(crate) fn dividing(starts: &[u64], frames: u64, rate: FrameRate) -> Self {
+        let mut boundaries = Vec::new();
+        let mut undivided = Vec::new();
+        for (&start, end) in starts.iter().zip(starts.iter().skip(1).copied().chain([frames])) {
+            undivided.push(boundaries.len());
+            if rate.seconds(end - start) <= UNDIVIDED_SECONDS_MAX {
+                boundaries.push(start);
+            } else if start == 0 {
+                boundaries.push(0);
+                boundaries.extend(divided(short_start_frames(rate)..end, rate));
+            } else {
+                boundaries.extend(divided(start..end, rate));
+            }
+        }
+        let count = boundaries.len();
+        let mut first_sizes = FIRST_CHUNKS.into_iter();
+        Self::grouped(&Self::from_boundaries(&boundaries, frames).segments(), |rest| {
+            let wanted_end = count - rest + first_sizes.next().unwrap_or_else(|| later_chunk_size(rest));
+            let end = undivided.get(undivided.partition_point(|position| *position < wanted_end));
+            end.unwrap_or(&count) + rest - count
+        })
     }
 
     /// The same segments in so few chunks that each may decode the source from its start.
@@ -154,6 +181,18 @@ impl Grid {
         }
         boundaries
     }
+}
+
+/// The first frames of nearly equal parts, which are about as long as the usual segments.
+pub(super) fn divided(frames: Range<u64>, rate: FrameRate) -> impl Iterator<Item = u64> {
+    let usual = u64::from(rate.gop_frames() * GOPS_PER_SEGMENT);
+    let length = frames.end - frames.start;
+    let parts = ((length + usual / 2) / usual).max(1);
+    (0..parts).map(move |part| frames.start + part * length / parts)
+}
+
+fn short_start_frames(rate: FrameRate) -> u64 {
+    (u64::from(rate.gop_frames()) * FIRST_SEGMENT_QUARTERS / 4).max(1)
 }
 
 /// Returns the size of a chunk after the first ones, if `rest` segments are left. A single last segment joins the chunk

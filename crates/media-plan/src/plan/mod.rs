@@ -1,6 +1,7 @@
 //! All decisions made before the first frame is encoded. Each generation of a video has a record for them.
 
 pub(crate) mod audio_blocks;
+pub(crate) mod copy_plan;
 pub(crate) mod cut_plan;
 pub(crate) mod extra_set;
 pub(crate) mod frame_rate;
@@ -13,7 +14,7 @@ pub(crate) mod tuning;
 use serde::{Deserialize, Serialize};
 use triton_api::{UnknownFields, keeps_unknown_fields};
 
-use crate::{AudioTrack, CutPlan, Quiet, SourceInfo};
+use crate::{AudioTrack, CopyPlan, CutPlan, Quiet, SourceInfo};
 use extra_set::extra_set;
 use grid::{Chunk, Grid};
 use ladder::{Rung, ladder};
@@ -37,11 +38,14 @@ pub struct Plan {
     /// The early video, if viewers get the early renditions while the others are encoded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub early: Option<Rung>,
-    /// Segments and chunks, shared by all video renditions.
+    /// The segments and chunks of all video renditions, except a passthrough with longer segments.
     pub grid: Grid,
     /// True if the first rung is a copy of the source's own bitstream. The grid then follows the source's keyframes.
     #[serde(default, rename = "copies_top")]
     pub has_passthrough: bool,
+    /// The details of the passthrough.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub copy: Option<CopyPlan>,
     /// True if each encoded segment has a single keyframe. Workers that do not know this field write one every two
     /// seconds, with the same init segment, so their chunks fit.
     #[serde(default, rename = "quiet", skip_serializing_if = "std::ops::Not::not")]
@@ -93,6 +97,7 @@ impl Plan {
             early: None,
             grid,
             has_passthrough: false,
+            copy: None,
             is_quiet: is_symbol,
             audio,
             preset: None,
@@ -118,7 +123,7 @@ impl Plan {
         if self.has_passthrough {
             self.grid = Grid::with_short_start(self.info.video.frames, self.info.video.frame_rate);
         }
-        Self { has_passthrough: false, early: None, ..self }
+        Self { has_passthrough: false, copy: None, early: None, ..self }
     }
 
     /// Keeps the cost linear if every chunk reads from the start.

@@ -6,13 +6,17 @@
 use serde::{Deserialize, Serialize};
 
 use super::grid::Grid;
-use crate::{Demuxer, Plan, Quiet, SourceInfo};
+use crate::{Demuxer, Plan, Quiet, Rung, SourceInfo};
 
 /// The formats whose frames ffmpeg compares without converting them first.
 const COMPARABLE_FORMATS: [&str; 5] = ["yuv420p", "yuvj420p", "yuv422p", "yuv444p", "yuvj444p"];
 /// The rungs of shorter or smaller videos cost little, and their bit rates say little.
 const PRUNED_SECONDS_MIN: u64 = 30;
 const PRUNED_LINES_MIN: u32 = 600;
+/// Chromecasts and many televisions end at level 4.1 of H.264. It has these limits in macroblocks (ITU-T H.264, table A-1).
+const COMMON_LEVEL: u8 = 41;
+const COMMON_BLOCKS_MAX: u32 = 8192;
+const COMMON_BLOCKS_PER_SECOND_MAX: f64 = 245_760.0;
 
 /// The savings of one plan. All of them include the fast coder of AAC.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,16 +58,34 @@ impl Plan {
             self.grid = Grid::with_long_segments(video.frames, video.frame_rate);
         }
         if quiet.fits_any_line && video.codec == "h264" && self.may_prune() {
-            self.rungs.truncate(1);
+            self.keep_until_decodable();
+        }
+    }
+
+    /// Keeps the top rung. If televisions could not decode it, the next ones stay, down to one that they can.
+    fn keep_until_decodable(&mut self) {
+        let fps = self.info.video.frame_rate.fps();
+        let is_decodable = |rung: &Rung| {
+            let blocks = rung.width.div_ceil(16) * rung.height.div_ceil(16);
+            blocks <= COMMON_BLOCKS_MAX && f64::from(blocks) * fps <= COMMON_BLOCKS_PER_SECOND_MAX
+        };
+        let skipped = usize::from(self.copy.as_ref().is_some_and(|copy| copy.level > COMMON_LEVEL));
+        if let Some(position) = self.rungs.iter().skip(skipped).position(is_decodable) {
+            self.rungs.truncate(skipped + position + 1);
         }
     }
 
     /// Leaves out the rungs that would hardly be smaller than the passthrough, whose largest segment has `peak_bps`.
     ///
-    /// A rung goes if the lines for which the next one is made carry twice the passthrough. The last one always stays.
+    /// A rung goes if the lines for which the next one is made carry twice the passthrough. The last one stays, unless
+    /// the passthrough is no larger.
     pub fn prune_below_passthrough(&mut self, peak_bps: u64) {
         while self.may_prune() && self.rungs.get(2).is_some_and(|next| peak_bps * 2 <= u64::from(next.maxrate_bps)) {
             self.rungs.remove(1);
+        }
+        let fits_any_line = self.rungs.last().is_some_and(|last| peak_bps <= u64::from(last.maxrate_bps));
+        if fits_any_line && self.copy.is_some() && self.may_prune() {
+            self.keep_until_decodable();
         }
     }
 
@@ -119,6 +141,22 @@ pub(crate) mod tests {
             |fits_any_line| plan(Demuxer::Mov, 60, &[]).for_quiet_source(Quiet { fits_any_line, ..Quiet::default() });
         assert_eq!(lines(&quiet(true)), [1080]);
         assert_eq!(lines(&quiet(false)), [1080, 480]);
+    }
+
+    #[test]
+    fn screen_keeps_a_rung_that_televisions_decode() {
+        let rungs = |height: u32, rate: &str, level: Option<u8>| {
+            let mut info = plan(Demuxer::Mov, 60, &[]).info;
+            (info.video.width, info.video.height) = (height * 16 / 9, height);
+            info.video.frame_rate = rate.parse().unwrap();
+            let mut plan = Plan { tuning: Some(Tuning::new(&info, true)), ..Plan::new(info) };
+            plan.copy = level.map(|level| crate::CopyPlan { level, ..crate::CopyPlan::default() });
+            lines(&plan.for_quiet_source(Quiet { fits_any_line: true, ..Quiet::default() }))
+        };
+        assert_eq!(rungs(1440, "30", None), [1440, 720]);
+        assert_eq!(rungs(1080, "60", None), [1080, 480]);
+        assert_eq!(rungs(1080, "30", Some(50)), [1080, 480]);
+        assert_eq!(rungs(1080, "30", Some(41)), [1080]);
     }
 
     #[test]

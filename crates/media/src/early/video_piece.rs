@@ -4,7 +4,7 @@ use std::{path::Path, time::Duration};
 
 use futures_util::future::BoxFuture;
 use tokio_util::sync::CancellationToken;
-use triton_media_plan::{Chunk, EarlyPiece, FrameRate, Plan};
+use triton_media_plan::{Chunk, EarlyPiece, EarlyTrack, FrameRate, Plan};
 
 use crate::{
     Pipeline,
@@ -51,6 +51,10 @@ impl Pipeline {
     ) -> Result<(), E> {
         let chunk = plan.early_chunk(piece).filter(|_| plan.early.is_some());
         let chunk = chunk.ok_or_else(|| PipelineError::transient(OPERATION, "the plan has no such piece"))?;
+        if plan.copy.is_some() {
+            let copying = self.copy_early_video(plan, &chunk, source, work_dir, on_segment);
+            return cancel.run_until_cancelled(Box::pin(copying)).await.ok_or(PipelineError::Cancelled)?;
+        }
         let task = EncodeTask { plan, chunk: &chunk, encoder: Encoder::Early, rungs: Encoder::Early.rungs(plan) };
         let _memory = self.encoding_memory.acquire(task.encoder.memory_mib(task.rungs), true, cancel).await?;
         let urgency = self.precedence.claim();
@@ -97,6 +101,25 @@ impl Pipeline {
             }
         }
         Err(PipelineError::transient(OPERATION, "no frames could be decoded there").into())
+    }
+
+    async fn copy_early_video<'a, E: From<PipelineError>>(
+        &self,
+        plan: &Plan,
+        piece: &Chunk,
+        source: &Source,
+        work_dir: &Path,
+        on_segment: impl Fn(RenditionOutput) -> BoxFuture<'a, Result<(), E>>,
+    ) -> Result<(), E> {
+        let mut start_frame = piece.start_frame;
+        for (first_segment, &frames) in (piece.first_segment..).zip(&piece.segments) {
+            let directory = private_directory(OPERATION, work_dir)?;
+            let one = Chunk { start_frame, first_segment, segments: vec![frames], ..*piece };
+            let output = self.copy_top_rendition(plan, &one, source, directory.path()).await?;
+            on_segment(RenditionOutput { rendition: EarlyTrack::Video.rendition(), ..output }).await?;
+            start_frame += u64::from(frames);
+        }
+        Ok(())
     }
 }
 

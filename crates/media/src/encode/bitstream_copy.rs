@@ -1,12 +1,16 @@
 //! Passthrough: copies the source's own bitstream as the top rendition. This halves the work and loses no quality.
 
-use std::ops::Range;
-use std::path::Path;
-use std::time::Duration;
+use std::{
+    ops::Range,
+    path::{Path, PathBuf},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
 
 use bytes::Bytes;
 use tokio::{io::AsyncWriteExt as _, sync::Semaphore};
 use tokio_util::sync::CancellationToken;
+use triton_api::VideoId;
 use triton_media_plan::{Chunk, Demuxer, Plan, SourceInfo, segment_file};
 
 use super::encoded::{RenditionOutput, Segment};
@@ -22,7 +26,7 @@ use crate::{
     package::cmaf::{TRACK_ID, segment_head},
     plan::{
         mp4_index::{VideoTrack, frame_sizes, samples_end},
-        passthrough::{PassthroughTrack, Rejection, begins_with_idr, has_only_whole_units, span},
+        passthrough::{PassthroughTrack, Rejection, begins_with_idr, is_private_data, span, whole_units},
     },
     probe::{
         source::Source,
@@ -41,8 +45,20 @@ static INDEX_PERMITS: Semaphore = Semaphore::const_new(2);
 const BOXES_MAX: usize = 64;
 const READ_TIME_MAX: Duration = Duration::from_secs(120);
 
+/// The parsed index of the file that was copied last. Otherwise, each chunk and each jump would parse all hours of it again.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct LastTrack(Arc<Mutex<Option<TrackOfFile>>>);
+
+type TrackOfFile = (VideoId, Arc<PassthroughTrack>);
+
+impl LastTrack {
+    fn lock(&self) -> MutexGuard<'_, Option<TrackOfFile>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
 impl Pipeline {
-    /// Copies the segments of the top rendition in one chunk to files below `directory`.
+    /// Copies consecutive segments of the top rendition to files below `directory`.
     pub(crate) async fn copy_top_rendition(
         &self,
         plan: &Plan,
@@ -61,14 +77,15 @@ impl Pipeline {
         for (number, &frames) in (chunk.first_segment..).zip(&chunk.segments) {
             let end = start + u64::from(frames);
             let path = folder.join(segment_file(number));
-            let bytes_len = self.copy_segment(&track, start..end, number, source, &path, plan).await?;
-            let duration_ticks = u64::from(frames) * u64::from(plan.info.video.frame_rate.frame_ticks());
-            segments.push(Segment { number, path, bytes_len, duration_ticks });
+            segments.push(self.copy_segment(&track, start..end, number, source, path, plan).await?);
             start = end;
+        }
+        if start == track.frames() {
+            self.last_track.lock().take_if(|(_, last)| Arc::ptr_eq(last, &track));
         }
         Ok(RenditionOutput {
             rendition: rung.name.clone(),
-            init: track.init().map_err(|error| failed(error.to_string()))?,
+            init: track.init(plan.copy.is_none()).map_err(|error| failed(error.to_string()))?,
             codecs: track.codecs(),
             timescale: plan.info.video.frame_rate.timescale(),
             segments,
@@ -98,40 +115,51 @@ impl Pipeline {
         }
     }
 
-    /// Writes one segment to a file and returns its size in bytes.
+    /// Writes one segment to a file.
     async fn copy_segment(
         &self,
         track: &PassthroughTrack,
         frames: Range<u64>,
         number: u32,
         source: &Source,
-        path: &Path,
+        path: PathBuf,
         plan: &Plan,
-    ) -> Result<u64, PipelineError> {
+    ) -> Result<Segment, PipelineError> {
         let failed = |error: String| PipelineError::transient(OPERATION, error);
         let mut samples = track.samples(frames.clone()).to_vec();
         let span = span(&samples);
         let media = self.read_range(source, span.clone()).await?;
+        let length_bytes = track.length_bytes();
+        // Television captions may follow private data in the same unit.
+        let drops_private_data = plan.copy.is_some() && !plan.info.video.has_captions;
+        let mut units = Vec::new();
         for sample in &mut samples {
-            // The index may list a recovery point as a keyframe, but players cannot start there.
-            let at = usize::try_from(sample.offset - span.start).unwrap_or(usize::MAX);
-            sample.is_sync &= media.get(at..).is_some_and(|bytes| begins_with_idr(bytes, track.length_bytes()));
-        }
-        let ticks = plan.info.video.frame_rate.frame_ticks();
-        let media_len: u64 = samples.iter().map(|sample| u64::from(sample.size)).sum();
-        let head = segment_head(TRACK_ID, &samples, number, frames.start * u64::from(ticks), media_len);
-        let mut content = head.map_err(|error| failed(error.to_string()))?;
-        for sample in &samples {
             let at = usize::try_from(sample.offset - span.start).unwrap_or(usize::MAX);
             let bytes = media.get(at..).and_then(|rest| rest.get(..usize::try_from(sample.size).ok()?));
             let bytes = bytes.ok_or_else(|| failed("the source ends before the last frame in its index".to_owned()))?;
-            if !has_only_whole_units(bytes, track.length_bytes()) {
-                return Err(PipelineError::PassthroughFailed(format!("a frame of segment {number} is damaged")));
-            }
-            content.extend_from_slice(bytes);
+            // The index may list a recovery point as a keyframe, but players cannot start there.
+            sample.is_sync &= begins_with_idr(bytes, length_bytes);
+            let damaged = || PipelineError::PassthroughFailed(format!("a frame of segment {number} is damaged"));
+            let mut kept = whole_units(bytes, length_bytes).ok_or_else(damaged)?;
+            kept.retain(|unit| !(drops_private_data && is_private_data(&bytes[unit.start + length_bytes..unit.end])));
+            sample.size = u32::try_from(kept.iter().map(Range::len).sum::<usize>()).map_err(|_| damaged())?;
+            units.extend(kept.into_iter().map(|unit| at + unit.start..at + unit.end));
         }
-        tokio::fs::write(path, &content).await.map_err(|error| failed(error.to_string()))?;
-        Ok(content.len() as u64)
+        let ticks = u64::from(plan.info.video.frame_rate.frame_ticks());
+        let media_len: u64 = samples.iter().map(|sample| u64::from(sample.size)).sum();
+        let head = segment_head(TRACK_ID, &samples, number, frames.start * ticks, media_len);
+        let mut content = head.map_err(|error| failed(error.to_string()))?;
+        for unit in &units {
+            content.extend_from_slice(&media[unit.clone()]);
+        }
+        tokio::fs::write(&path, &content).await.map_err(|error| failed(error.to_string()))?;
+        Ok(Segment {
+            number,
+            path,
+            bytes_len: content.len() as u64,
+            duration_ticks: (frames.end - frames.start) * ticks,
+            copied: units.iter().map(|unit| span.start + unit.start as u64..span.start + unit.end as u64).collect(),
+        })
     }
 
     /// Reads the video track from the source's index, or returns the reason why it cannot be the top rendition.
@@ -139,7 +167,7 @@ impl Pipeline {
         &self,
         plan: &Plan,
         source: &Source,
-    ) -> Result<Result<PassthroughTrack, Rejection>, PipelineError> {
+    ) -> Result<Result<Arc<PassthroughTrack>, Rejection>, PipelineError> {
         let info = &plan.info;
         if info.demuxer != Demuxer::Mov || info.video.codec != "h264" {
             return Ok(Err("it is not H.264 in MP4"));
@@ -147,13 +175,22 @@ impl Pipeline {
         let Some(rung) = plan.rungs.first().cloned() else { return Ok(Err("there is no rendition")) };
         // Indexes are large, so further callers wait for a permit.
         let _permit = INDEX_PERMITS.acquire().await;
+        // A new plan checks the track against its own probe.
+        let last = self.last_track.lock().clone().filter(|_| plan.has_passthrough);
+        if let Some((_, track)) = last.filter(|(file, _)| Some(*file) == source.file) {
+            return Ok(Ok(track));
+        }
         let Some((index, file_bytes)) = self.read_index(source).await? else {
             return Ok(Err("it has no index, or one that is too long"));
         };
         let info = info.clone();
         let task = move || PassthroughTrack::of(VideoTrack::of(&index)?, file_bytes, &info, &rung);
         // The index is untrusted input. If parsing it panics, the source does not conform.
-        Ok(tokio::task::spawn_blocking(task).await.unwrap_or(Err("its index cannot be read")))
+        let track = tokio::task::spawn_blocking(task).await.unwrap_or(Err("its index cannot be read")).map(Arc::new);
+        if plan.has_passthrough {
+            *self.last_track.lock() = source.file.zip(track.clone().ok());
+        }
+        Ok(track)
     }
 
     /// Summarizes the sizes of the frames in the index of an MP4, if they say anything.

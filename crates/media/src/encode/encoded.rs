@@ -1,6 +1,9 @@
 //! The result of an encoding: an init segment and media segments per rendition, as files in a private directory.
 
-use std::path::{Path, PathBuf};
+use std::{
+    ops::Range,
+    path::{Path, PathBuf},
+};
 
 use bytes::Bytes;
 use tempfile::TempDir;
@@ -74,4 +77,6 @@ pub struct Segment {
     pub bytes_len: u64,
     /// Duration in ticks of the rendition's timescale.
     pub duration_ticks: u64,
+    /// For a passthrough, the bytes of the source that follow the head of the segment. Otherwise empty.
+    pub copied: Vec<Range<u64>>,
 }

@@ -126,7 +126,7 @@ pub(crate) fn write_samples(
     let duration_ticks = total_ticks(track.samples.get(samples.clone()).unwrap_or_default());
     let bytes_len = track.write_segment(samples, number, start_ticks, &mut out)?;
     out.flush()?;
-    Ok(Segment { number, path, bytes_len, duration_ticks })
+    Ok(Segment { number, path, bytes_len, duration_ticks, copied: Vec::new() })
 }
 
 /// Distributes samples over the planned segments until they run out. Both have their durations in frames. Surplus samples

@@ -56,7 +56,8 @@ impl Pipeline {
     ) -> Result<Encoded, PipelineError> {
         let (task, directory) = prepare(plan, chunk_index, Encoder::X264, work_dir)?;
         let copied = if plan.has_passthrough {
-            let copying = self.copy_top_rendition(plan, task.chunk, source, directory.path());
+            let chunk = plan.top_chunk(task.chunk);
+            let copying = self.copy_top_rendition(plan, &chunk, source, directory.path());
             // Cancel safe: the files are removed together with their directory.
             tokio::select! {
                 copied = copying => Some(copied?),

@@ -3,9 +3,9 @@
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use tokio_util::sync::CancellationToken;
-use triton_media_plan::{Demuxer, Grid, Plan, SourceInfo, Tuning, audio_plans};
+use triton_media_plan::{CopyPlan, Demuxer, Grid, Plan, SourceInfo, Tuning, audio_plans};
 
-use super::passthrough::{Boundaries, Rejection, begins_with_idr};
+use super::passthrough::{Rejection, begins_with_idr};
 use crate::{Pipeline, error::PipelineError, live::largest_size, probe::source::Source};
 
 /// Bytes read from the start of each keyframe. The encoder's metadata comes before the frame itself.
@@ -40,10 +40,16 @@ impl Pipeline {
         plan.info = mended?;
         plan.audio = audio_plans(&plan.info);
         let peak_bps = match boundaries? {
-            Ok(Boundaries { frames, peak_bps }) => {
-                plan.grid = Grid::from_boundaries(&frames, plan.info.video.frames);
-                plan.has_passthrough = true;
+            Ok((copy, frames)) if self.copies_freely() => {
+                let peak_bps = copy.peak_bps;
+                plan.info.video.frames = frames;
+                plan.copy_top_rung(copy);
                 Some(peak_bps)
+            }
+            Ok((copy, frames)) => {
+                plan.grid = Grid::from_boundaries(&copy.starts, frames);
+                plan.has_passthrough = true;
+                Some(copy.peak_bps)
             }
             Err(rejection) => {
                 tracing::debug!(rejection, "the source does not qualify for passthrough; the top rendition is encoded");
@@ -55,7 +61,10 @@ impl Pipeline {
         } else if let Some(peak_bps) = peak_bps {
             plan.prune_below_passthrough(peak_bps);
         }
-        Ok(if self.settings.av1 { plan.with_extra() } else { plan })
+        // AV1 needs a rendition of the ladder with the same segments.
+        plan.extra.clear();
+        let has_grid_rung = !plan.has_long_copy() || plan.rungs.len() > 1;
+        Ok(if self.settings.av1 && has_grid_rung { plan.with_extra() } else { plan })
     }
 
     /// Plans a probed source without reading it: the full ladder, and every rendition is encoded.
@@ -83,19 +92,20 @@ impl Pipeline {
         Ok(info)
     }
 
-    /// Returns the frames at which the segments of a conforming source begin, or the reason why it does not conform.
+    /// Returns the segments of a conforming source and the number of its frames, or the reason why it does not conform.
     async fn passthrough_boundaries(
         &self,
         plan: &Plan,
         source: &Source,
-    ) -> Result<Result<Boundaries, Rejection>, PipelineError> {
+    ) -> Result<Result<(CopyPlan, u64), Rejection>, PipelineError> {
         let Some(rung) = plan.rungs.first() else { return Ok(Err("there is no rendition")) };
         let track = match self.passthrough_track(plan, source).await? {
             Ok(track) => track,
             Err(rejection) => return Ok(Err(rejection)),
         };
         let boundaries = match track.boundaries(rung) {
-            Ok(boundaries) => boundaries,
+            Ok(boundaries) if boundaries.fit_earlier_rules || self.copies_freely() => boundaries,
+            Ok(_) => return Ok(Err("only `--ladder auto` copies it, and only if all workers can")),
             Err(rejection) => return Ok(Err(rejection)),
         };
         let heads = boundaries.frames.iter().filter_map(|&frame| {
@@ -106,7 +116,13 @@ impl Pipeline {
         let heads: Result<Vec<Bytes>, _> = stream::iter(heads).buffer_unordered(HEAD_REQUESTS_MAX).try_collect().await;
         let Ok(heads) = heads else { return Ok(Err("its keyframes cannot be read")) };
         if heads.iter().all(|head| begins_with_idr(head, track.length_bytes())) {
-            Ok(Ok(boundaries))
+            let copy = CopyPlan {
+                starts: boundaries.frames,
+                peak_bps: boundaries.peak_bps,
+                level: track.level(),
+                is_stored_once: false,
+            };
+            Ok(Ok((copy, track.frames())))
         } else {
             Ok(Err("some of its keyframes are not IDR pictures"))
         }

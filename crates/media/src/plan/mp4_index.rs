@@ -24,6 +24,8 @@ pub(crate) struct VideoTrack {
     /// The rotation by the movie, and the one by the track.
     pub(crate) matrices: [Matrix; 2],
     pub(crate) timescale: u32,
+    /// The ticks per second of the durations in `edits`.
+    pub(crate) movie_timescale: u32,
     pub(crate) edits: Option<Elst>,
     pub(crate) entry: Avc1,
     pub(crate) durations: Stts,
@@ -44,6 +46,7 @@ impl VideoTrack {
         Ok(Self {
             matrices: [require_box::<Mvhd>(movie)?.matrix, require_box::<Tkhd>(track)?.matrix],
             timescale: require_box::<Mdhd>(media)?.timescale,
+            movie_timescale: require_box::<Mvhd>(movie)?.timescale,
             edits: child(track, *b"edts").map(find_box).transpose()?.flatten(),
             entry: sample_entry(child(table, *b"stsd").ok_or(DAMAGED)?)?,
             durations: require_box(table)?,

@@ -1,30 +1,32 @@
 //! Decides from the index of an MP4 whether its own bitstream can be the top rendition (passthrough). Pure.
 //!
-//! A source conforms if players cannot distinguish its segments from ours. It must be H.264 with 8 bits and 4:2:0, and
-//! have the planned number of frames, all of the same duration. Its groups of pictures must be closed and last at most
-//! six seconds. Its bit rate must fit the rung. All other sources are encoded.
+//! A source conforms if it is H.264 with 8 bits and 4:2:0, and has the planned number of evenly spaced frames. Its groups of
+//! pictures must be closed and load soon. Its bit rate must fit the rung. All other sources are encoded.
 //!
-//! An index can be wrong, so callers also check the bytes of frames, with `begins_with_idr` and `has_only_whole_units`.
+//! An index can be wrong, so callers also check the bytes of frames, with `begins_with_idr` and `whole_units`.
 //!
 //! With passthrough, the keyframes of the source define the grid.
 
 use std::ops::Range;
 
 use bytes::Bytes;
-use mp4_atom::{Avc1, Matrix, StszSamples};
+use mp4_atom::{Avc1, Compressor, Matrix, StszSamples};
 use triton_media_plan::{Colour, FrameRate, Rung, SourceInfo};
 
-use super::mp4_index::VideoTrack;
+use super::{frame_times::FrameTimes, mp4_index::VideoTrack};
 use crate::package::{
     cmaf::{codec_string, init_segment},
     fragment::Sample,
 };
 
-/// Segments are about as long as the ones we encode, and never longer than `SEGMENT_SECONDS_MAX`.
+/// Segments are about as long as the ones we encode, and longer than `SEGMENT_SECONDS_MAX` only without a keyframe.
 const SEGMENT_SECONDS: f64 = 4.5;
 /// The first segment of a longer video is shorter, so that playback starts soon.
 const FIRST_SEGMENT_SECONDS: f64 = 2.5;
 const SEGMENT_SECONDS_MAX: f64 = 6.0;
+/// The limits in seconds and bytes for groups of pictures that are longer. The first one fits x264's default of 250 frames, and
+/// the second one Zoom. Both include a short group before the long one.
+const LONG_SEGMENTS_MAX: [(f64, u64); 2] = [(11.5, 8 << 20), (31.5, 1 << 20)];
 /// A shorter remainder joins the previous segment, unless the result is too long.
 const REST_SECONDS_MIN: f64 = 1.0;
 /// The most frames whose index is kept in memory: six hours at 60 per second.
@@ -33,6 +35,8 @@ const FRAMES_MAX: usize = 1_300_000;
 /// size.
 const SPAN_BYTES_MAX: u64 = 256 << 20;
 const SPAN_FACTOR_MAX: u64 = 8;
+/// The audio between the frames of a still screen can be many times as large.
+const SMALL_SPAN_BYTES: u64 = 4 << 20;
 /// The H.264 profiles that all players decode, as `profile_idc`.
 const BASELINE_MAIN_HIGH: [u8; 3] = [66, 77, 100];
 
@@ -45,6 +49,8 @@ pub(crate) struct Boundaries {
     pub(crate) frames: Vec<u64>,
     /// The highest bit rate of one of them.
     pub(crate) peak_bps: u64,
+    /// True if workers up to 0.5.0 can copy them, too.
+    pub(crate) fit_earlier_rules: bool,
 }
 
 /// All frames of a source in decoding order, with the timestamps of the rendition.
@@ -53,6 +59,7 @@ pub(crate) struct PassthroughTrack {
     entry: Avc1,
     samples: Vec<Sample>,
     rate: FrameRate,
+    has_exact_times: bool,
 }
 
 impl PassthroughTrack {
@@ -62,11 +69,13 @@ impl PassthroughTrack {
         let rate = info.video.frame_rate;
         check_entry(&track, info, rung)?;
         let sizes = sizes(&track)?;
-        if sizes.len() as u64 != info.video.frames || sizes.is_empty() {
+        let FrameTimes { shown, is_exact } = FrameTimes::of(&track, sizes.len(), rate)?;
+        // The last frame can have any duration.
+        if (shown.len() as u64).abs_diff(info.video.frames) > 1 || shown.is_empty() {
             return Err("the number of frames in its index does not match its duration");
         }
-        let delta = constant_duration(&track, sizes.len(), rate)?;
-        let shown = presentation_order(&track, sizes.len(), delta)?;
+        let has_exact_times = is_exact && shown.len() as u64 == info.video.frames;
+        let listed = sizes.len();
         let positions = file_positions(&track, &sizes)?;
         let mut samples = Vec::with_capacity(sizes.len());
         let ticks = i64::from(rate.frame_ticks());
@@ -85,18 +94,22 @@ impl PassthroughTrack {
         }
         for number in track.keyframes.iter().flat_map(|stss| &stss.entries) {
             let index = usize::try_from(*number).ok().and_then(|number| number.checked_sub(1));
-            index.and_then(|index| samples.get_mut(index)).ok_or("its list of keyframes is damaged")?.is_sync = true;
+            let index = index.filter(|index| *index < listed).ok_or("its list of keyframes is damaged")?;
+            if let Some(sample) = samples.get_mut(index) {
+                sample.is_sync = true;
+            }
         }
-        Ok(Self { entry: track.entry, samples, rate })
+        Ok(Self { entry: track.entry, samples, rate, has_exact_times })
     }
 
     /// Returns the frames at which segments begin. Each is a keyframe, and no frame depends on a frame of another
     /// segment.
     pub(crate) fn boundaries(&self, rung: &Rung) -> Result<Boundaries, Rejection> {
         let keyframes = self.closed_keyframes()?;
-        let boundaries = choose_boundaries(&keyframes, self.samples.len() as u64, self.rate)?;
-        let ends = boundaries.iter().skip(1).copied().chain([self.samples.len() as u64]);
+        let boundaries = choose_boundaries(&keyframes, self.frames(), self.rate);
+        let ends = boundaries.iter().skip(1).copied().chain([self.frames()]);
         let mut peak_bps = 0;
+        let mut fit_earlier_rules = self.has_exact_times;
         for (&start, end) in boundaries.iter().zip(ends) {
             let samples = self.samples(start..end);
             let media: u64 = samples.iter().map(|sample| u64::from(sample.size)).sum();
@@ -106,12 +119,28 @@ impl PassthroughTrack {
             if peak_bps > u64::from(rung.maxrate_bps) * 3 / 2 {
                 return Err("its bit rate exceeds the limit of the rendition");
             }
+            let seconds = self.rate.seconds(end - start);
+            let is_short = seconds <= SEGMENT_SECONDS_MAX;
+            if !is_short && !LONG_SEGMENTS_MAX.iter().any(|&(time, bytes)| seconds <= time && media <= bytes) {
+                return Err("its keyframes are too far apart");
+            }
             let span = span(samples);
-            if span.end - span.start > SPAN_BYTES_MAX.min(media.saturating_mul(SPAN_FACTOR_MAX)) {
+            let is_dense = span.end - span.start <= SPAN_BYTES_MAX.min(media.saturating_mul(SPAN_FACTOR_MAX));
+            if !is_dense && span.end - span.start > SMALL_SPAN_BYTES {
                 return Err("its frames are scattered over the file");
             }
+            fit_earlier_rules &= is_short && is_dense;
         }
-        Ok(Boundaries { frames: boundaries, peak_bps })
+        Ok(Boundaries { frames: boundaries, peak_bps, fit_earlier_rules })
+    }
+
+    pub(crate) fn frames(&self) -> u64 {
+        self.samples.len() as u64
+    }
+
+    /// The level of H.264, times ten.
+    pub(crate) fn level(&self) -> u8 {
+        self.entry.avcc.avc_level_indication
     }
 
     /// Returns the samples of a range of frames. At segment boundaries, decoding order and display order agree.
@@ -131,8 +160,11 @@ impl PassthroughTrack {
     }
 
     /// The init segment of the rendition.
-    pub(crate) fn init(&self) -> Result<Bytes, mp4_atom::Error> {
-        let entry = Avc1 { btrt: None, taic: None, fiel: None, ..self.entry.clone() };
+    pub(crate) fn init(&self, names_encoder: bool) -> Result<Bytes, mp4_atom::Error> {
+        let mut entry = Avc1 { btrt: None, taic: None, fiel: None, ..self.entry.clone() };
+        if !names_encoder {
+            entry.visual.compressor = Compressor::default();
+        }
         init_segment(entry, self.rate.timescale())
     }
 
@@ -179,20 +211,30 @@ pub(crate) fn begins_with_idr(mut head: &[u8], length_bytes: usize) -> bool {
     false
 }
 
-/// Returns true if a sample consists of complete NAL units up to its last byte. The first bit of each unit must be
-/// zero.
-pub(crate) fn has_only_whole_units(mut sample: &[u8], length_bytes: usize) -> bool {
-    while let Some((length, rest)) = sample.split_at_checked(length_bytes) {
+/// The positions of the NAL units of a sample, with their lengths. `None` unless it consists of complete units up to its last
+/// byte. The first bit of each unit must be zero.
+pub(crate) fn whole_units(sample: &[u8], length_bytes: usize) -> Option<Vec<Range<usize>>> {
+    let mut units = Vec::new();
+    let mut start = 0;
+    while start < sample.len() || units.is_empty() {
+        let (length, rest) = sample[start..].split_at_checked(length_bytes)?;
         let length = length.iter().fold(0_usize, |length, byte| length << 8 | usize::from(*byte));
-        match rest.split_at_checked(length) {
-            Some(([header, ..], after)) if header & 0x80 == 0 => sample = after,
-            _ => return false,
-        }
-        if sample.is_empty() {
-            return true;
-        }
+        rest.get(..length)?.first().filter(|header| *header & 0x80 == 0)?;
+        units.push(start..start + length_bytes + length);
+        start += length_bytes + length;
     }
-    false
+    Some(units)
+}
+
+/// Returns true if a NAL unit begins with the private data of a device, in which camcorders and drones note their place
+/// (ITU-T H.264, D.1.7). Decoders need that of x264, because it tells them which of its former defects to follow.
+pub(crate) fn is_private_data(unit: &[u8]) -> bool {
+    const SEI: u8 = 6;
+    const USER_DATA: u8 = 5;
+    const X264_ID: [u8; 4] = [0xdc, 0x45, 0xe9, 0xbd];
+    let [header, USER_DATA, message @ ..] = unit else { return false };
+    let size_bytes = message.iter().take_while(|byte| **byte == 0xff).count() + 1;
+    header & 0x1f == SEI && !message.get(size_bytes..).is_some_and(|data| data.starts_with(&X264_ID))
 }
 
 fn check_entry(track: &VideoTrack, info: &SourceInfo, rung: &Rung) -> Result<(), Rejection> {
@@ -232,50 +274,6 @@ fn sizes(track: &VideoTrack) -> Result<Vec<u32>, Rejection> {
     }
 }
 
-/// Returns the duration of every frame in the source's own ticks, or an error if the durations differ.
-fn constant_duration(track: &VideoTrack, samples: usize, rate: FrameRate) -> Result<i64, Rejection> {
-    let entry = match track.durations.entries.as_slice() {
-        [entry] if usize::try_from(entry.sample_count) == Ok(samples) => entry,
-        _ => return Err("its frames have different durations"),
-    };
-    let is_rate = u64::from(track.timescale) * u64::from(rate.frame_ticks())
-        == u64::from(entry.sample_delta) * u64::from(rate.timescale());
-    if is_rate && entry.sample_delta > 0 {
-        Ok(i64::from(entry.sample_delta))
-    } else {
-        Err("its frame rate differs from that of the rendition")
-    }
-}
-
-/// Returns the frame number at which each sample is shown. It is an error if an edit list cuts anything, or if a frame
-/// is missing or duplicated.
-fn presentation_order(track: &VideoTrack, samples: usize, delta: i64) -> Result<Vec<i64>, Rejection> {
-    let offsets = track.composition_offsets.iter().flat_map(|ctts| &ctts.entries);
-    let offsets = offsets
-        .flat_map(|entry| std::iter::repeat_n(entry.sample_offset, usize::try_from(entry.sample_count).unwrap_or(0)));
-    let offsets = offsets.chain(std::iter::repeat(0)).take(samples);
-    let times: Vec<i64> = offsets.zip(0_i64..).map(|(offset, index)| index * delta + offset).collect();
-    let first = times.iter().min().copied().unwrap_or(0);
-    let edits = track.edits.iter().flat_map(|elst| &elst.entries);
-    match edits.map(|edit| edit.media_time).collect::<Vec<_>>().as_slice() {
-        [] => {}
-        [Some(begin)] if i64::try_from(*begin) == Ok(first) => {}
-        _ => return Err("it has an edit list"),
-    }
-    let mut seen = vec![false; samples];
-    let mut shown = Vec::with_capacity(samples);
-    for time in times {
-        let frame = (time - first) / delta;
-        let slot = usize::try_from(frame).ok().and_then(|frame| seen.get_mut(frame));
-        match slot {
-            Some(seen) if (time - first) % delta == 0 && !*seen => *seen = true,
-            _ => return Err("its frames are not evenly spaced"),
-        }
-        shown.push(frame);
-    }
-    Ok(shown)
-}
-
 /// Returns the position of each sample in the file (ISO/IEC 14496-12, sections 8.7.4 and 8.7.5).
 fn file_positions(track: &VideoTrack, sizes: &[u32]) -> Result<Vec<u64>, Rejection> {
     let mut sizes = sizes.iter();
@@ -295,7 +293,7 @@ fn file_positions(track: &VideoTrack, sizes: &[u32]) -> Result<Vec<u64>, Rejecti
 }
 
 /// Chooses the keyframes that begin segments. Each segment ends at the last keyframe that keeps it short enough.
-fn choose_boundaries(keyframes: &[u64], frames: u64, rate: FrameRate) -> Result<Vec<u64>, Rejection> {
+fn choose_boundaries(keyframes: &[u64], frames: u64, rate: FrameRate) -> Vec<u64> {
     let seconds = |from: u64, to: u64| rate.seconds(to.saturating_sub(from));
     let mut boundaries = vec![0];
     let mut rest = keyframes.iter().skip(1).copied().peekable();
@@ -310,14 +308,14 @@ fn choose_boundaries(keyframes: &[u64], frames: u64, rate: FrameRate) -> Result<
         } else {
             SEGMENT_SECONDS
         };
-        if seconds(start, next_end) > limit {
+        // Zoom begins with a group of two frames, and players skip tiny segments.
+        let is_tiny = seconds(start, next) < REST_SECONDS_MIN && seconds(next, next_end) > SEGMENT_SECONDS_MAX;
+        if seconds(start, next_end) > limit && !is_tiny {
             boundaries.push(next);
             start = next;
         }
     }
-    let ends = boundaries.iter().skip(1).copied().chain([frames]);
-    let is_too_long = boundaries.iter().zip(ends).any(|(&start, end)| seconds(start, end) > SEGMENT_SECONDS_MAX);
-    if is_too_long { Err("its keyframes are too far apart") } else { Ok(boundaries) }
+    boundaries
 }
 
 #[cfg(test)]
@@ -333,13 +331,12 @@ mod tests {
         let choose_boundaries = |keyframes: &[u64], frames| choose_boundaries(keyframes, frames, RATE.parse().unwrap());
         // A keyframe every second.
         let every_second: Vec<u64> = (0..12).map(|second| second * 25).collect();
-        assert_eq!(choose_boundaries(&every_second, 300), Ok(vec![0, 50, 150, 250]));
-        assert_eq!(choose_boundaries(&[0, 25, 50, 75], 100), Ok(vec![0]), "short as a whole");
-        assert_eq!(choose_boundaries(&[0, 125, 250], 375), Ok(vec![0, 125, 250]), "five seconds each");
-        assert_eq!(choose_boundaries(&[0, 50, 100, 110], 124), Ok(vec![0, 50]), "the remainder joins");
-        assert_eq!(choose_boundaries(&[0], 100), Ok(vec![0]));
-        assert!(choose_boundaries(&[0, 151], 200).is_err(), "more than six seconds");
-        assert!(choose_boundaries(&[0], 151).is_err());
+        assert_eq!(choose_boundaries(&every_second, 300), vec![0, 50, 150, 250]);
+        assert_eq!(choose_boundaries(&[0, 25, 50, 75], 100), vec![0], "short as a whole");
+        assert_eq!(choose_boundaries(&[0, 125, 250], 375), vec![0, 125, 250], "five seconds each");
+        assert_eq!(choose_boundaries(&[0, 50, 100, 110], 124), vec![0, 50], "the remainder joins");
+        assert_eq!(choose_boundaries(&[0], 100), vec![0]);
+        assert_eq!(choose_boundaries(&[0, 2, 546, 1294], 1500), [0, 546, 1294], "a tiny group joins a long one");
     }
 
     fn unit(kind: u8, payload: usize) -> Vec<u8> {
@@ -360,6 +357,7 @@ mod tests {
 
     #[test]
     fn damaged_samples_do_not_consist_of_whole_units() {
+        let has_only_whole_units = |sample: &[u8], length_bytes| whole_units(sample, length_bytes).is_some();
         let whole = [unit(6, 7), unit(5, 9000)].concat();
         assert!(has_only_whole_units(&whole, 4));
         assert!(!has_only_whole_units(&whole[..whole.len() - 1], 4), "cut");
@@ -369,6 +367,14 @@ mod tests {
         assert!(!has_only_whole_units(&[], 4));
     }
 
+    #[test]
+    fn only_the_private_data_of_x264_is_needed() {
+        assert!(is_private_data(&[6, 5, 20, 0x17, 0xee, 0x8c, 0x60]));
+        assert!(!is_private_data(&[6, 5, 0xff, 0xff, 9, 0xdc, 0x45, 0xe9, 0xbd]));
+        assert!(!is_private_data(&[6, 4, 20, 0xb5]), "television captions");
+        assert!(!is_private_data(&[0x65, 5, 20]), "a picture");
+    }
+
     proptest! {
         #[test]
         fn chosen_boundaries_are_keyframes_and_segments_short(
@@ -376,7 +382,7 @@ mod tests {
         ) {
             let keyframes: Vec<u64> = gaps.iter().scan(0, |at, gap| { let here = *at; *at += gap; Some(here) }).collect();
             let frames = keyframes.last().unwrap() + tail;
-            let boundaries = choose_boundaries(&keyframes, frames, RATE.parse().unwrap()).unwrap();
+            let boundaries = choose_boundaries(&keyframes, frames, RATE.parse().unwrap());
             prop_assert!(boundaries.iter().all(|boundary| keyframes.contains(boundary)));
             prop_assert!(boundaries.windows(2).all(|pair| pair[0] < pair[1] && pair[1] - pair[0] <= 150));
             prop_assert_eq!(boundaries[0], 0);

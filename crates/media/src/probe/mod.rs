@@ -25,6 +25,7 @@ use super::{
     error::{PipelineError, SourceFault},
     extract::text_tracks::MATROSKA_WEBVTT,
 };
+use crate::Workers;
 use ffprobe::{Probe, parse};
 use ffprobe_output::{Report, Stream};
 use first_frame::Frame;
@@ -75,7 +76,7 @@ impl Pipeline {
                 SourceFault::TooLong { duration: info.duration(), max: self.settings.limits.duration_max }.into()
             );
         }
-        if self.keeps_earlier_filters {
+        if self.workers <= Workers::BeforeFilters {
             info.video.keeps_proportions = false;
             info.audio.iter_mut().for_each(|track| track.downmix = None);
         }

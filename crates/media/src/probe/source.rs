@@ -4,6 +4,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::sync::{Arc, OnceLock};
 
 use tokio_util::sync::CancellationToken;
+use triton_api::VideoId;
 use triton_media_plan::{Demuxer, Discontinuity};
 use url::Url;
 
@@ -24,6 +25,8 @@ pub struct Source {
     pub(crate) read_bytes: Arc<AtomicU64>,
     /// True once the complaints of the decoder have proved not to come from seeking. Share it between all readers of a file.
     pub has_trusted_seeks: Arc<AtomicBool>,
+    /// The id of the file, which lets its readers share its index.
+    pub file: Option<VideoId>,
 }
 
 #[derive(Debug, Default)]
@@ -58,6 +61,7 @@ impl Source {
             discontinuities: Arc::default(),
             read_bytes: Arc::default(),
             has_trusted_seeks: Arc::default(),
+            file: None,
         })
     }
 

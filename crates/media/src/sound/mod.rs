@@ -14,7 +14,7 @@ use triton_api::rest::file_notice::{FileNotice, kind};
 use triton_media_plan::{AUDIO_TRACKS_MAX, AudioTrack, Downmix, SourceInfo};
 
 use crate::{
-    Pipeline, PipelineError, Source,
+    Pipeline, PipelineError, Source, Workers,
     encode::uniform_audio::decoded_track,
     ffmpeg::{
         command::Arguments,
@@ -61,7 +61,7 @@ impl Pipeline {
         self.choose_channels(&mut info, source, cancel).await?;
         if self.keeps_sound {
             info.add_notice(FileNotice::new(kind::SOUND_AS_RECORDED, AS_RECORDED));
-        } else if !self.has_older_workers && info.duration().as_secs_f64() >= SECONDS_MIN {
+        } else if self.workers > Workers::BeforeTuning && info.duration().as_secs_f64() >= SECONDS_MIN {
             let heard = Listener { pipeline: self, info: &info, source, cancel }.tracks().await?;
             mend(&mut info, &heard);
         }
@@ -81,7 +81,7 @@ impl Pipeline {
                 continue;
             }
             let listener = Listener { pipeline: self, info, source, cancel };
-            if !self.keeps_earlier_filters && listener.track(track).await?.is_quiet_and_unused() {
+            if self.workers > Workers::BeforeFilters && listener.track(track).await?.is_quiet_and_unused() {
                 info.audio[position].downmix = Some(Downmix::AllChannels);
             } else {
                 info.add_notice(FileNotice::new(kind::CHANNELS_LEFT_OUT, CHANNELS_LEFT_OUT));

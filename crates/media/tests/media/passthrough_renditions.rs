@@ -4,7 +4,7 @@ use tokio_util::sync::CancellationToken;
 use triton_media::{Growth, PipelineError, Plan};
 
 use crate::{
-    fixture::{click_times, clicks, frame_numbers, make, numbered, rotate, run},
+    fixture::{click_times, clicks, frame_numbers, input, make, numbered, rotate, run},
     test_bench::{Published, TestBench},
 };
 
@@ -87,6 +87,35 @@ async fn passthrough_rendition_plays_from_both_manifests_with_audio() {
 }
 
 #[tokio::test]
+async fn distant_keyframes_give_long_segments_only_to_the_passthrough() {
+    let bench = TestBench::with_default_preset().await;
+    let published = publish_passthrough(&bench, "a.mp4", "10", 330, &format!("{H264} -g 300 -sc_threshold 0")).await;
+    let longest_seconds = |position: usize| {
+        let track = &published.video[position];
+        track.segments.iter().map(|segment| segment.duration_ticks).max().unwrap() / u64::from(track.timescale)
+    };
+    assert_eq!([longest_seconds(0), longest_seconds(1)], [30, 4]);
+    let (info, source) = (bench.probe("a.mp4").await.unwrap(), bench.server.source("a.mp4"));
+    let earlier = bench.pipeline.with_earlier_filters().plan(info, &source, &CancellationToken::new()).await;
+    assert!(!earlier.unwrap().has_passthrough, "workers of 0.5.0 cannot copy it");
+}
+
+#[tokio::test]
+async fn rounded_times_and_a_late_start_keep_the_passthrough() {
+    let bench = TestBench::with_default_preset().await;
+    // OBS converts its recordings from Matroska, which has whole milliseconds.
+    make(&bench.path("obs.mkv"), &numbered("30", 200, "160:90"), H264);
+    make(&bench.path("obs.mp4"), &input(&bench.path("obs.mkv")), "-c copy");
+    make(&bench.path("late.mp4"), &input(&bench.path("obs.mp4")), "-c copy -output_ts_offset 2");
+    for name in ["obs.mp4", "late.mp4"] {
+        let plan = plan(&bench, name).await;
+        assert!(plan.has_passthrough, "{name}");
+        let published = bench.publish_plan(name, plan).await;
+        assert_eq!(frame_numbers(&published.assembled(&published.video[0])), (0..200).collect::<Vec<_>>(), "{name}");
+    }
+}
+
+#[tokio::test]
 async fn nonconforming_sources_are_encoded() {
     let bench = TestBench::with_default_preset().await;
     let nonconforming = [
@@ -94,11 +123,6 @@ async fn nonconforming_sources_are_encoded() {
             "open groups",
             "a.mp4",
             "-c:v libx264 -preset veryfast -bf 3 -g 60 -x264-params open-gop=1:bframes=3 -pix_fmt yuv420p",
-        ),
-        (
-            "groups of ten seconds",
-            "b.mp4",
-            "-c:v libx264 -preset veryfast -g 300 -keyint_min 300 -sc_threshold 0 -pix_fmt yuv420p",
         ),
         ("another container", "c.mkv", H264),
         ("another codec", "d.mp4", "-c:v mpeg4 -q:v 3 -g 30"),
@@ -121,6 +145,8 @@ async fn nonconforming_sources_are_encoded() {
             "-c:v libx264 -preset veryfast -bf 0 -g 60 -x264-params intra-refresh=1 -pix_fmt yuv420p",
         ),
     ];
+    make(&bench.path("b.mp4"), &numbered("5", 200, "160:90"), &format!("{H264} -g 200 -sc_threshold 0"));
+    assert!(!plan(&bench, "b.mp4").await.has_passthrough, "a group of 40 seconds");
     let source = numbered("30", 330, "160:90");
     make(&bench.path("conforming.mp4"), &source, H264);
     assert!(plan(&bench, "conforming.mp4").await.has_passthrough);
@@ -145,8 +171,7 @@ async fn rotated_and_trimmed_sources_are_encoded() {
     rotate(&bench.path("rotated.mp4"), 90);
     // The muxer keeps all frames from the previous keyframe on, and hides the first ones with an edit list.
     make(&bench.path("trimmed.mp4"), &from(&["-ss", "1.0"]), "-c copy");
-    make(&bench.path("late.mp4"), &from(&["-itsoffset", "2"]), "-c copy");
-    for name in ["rotated.mp4", "trimmed.mp4", "late.mp4"] {
+    for name in ["rotated.mp4", "trimmed.mp4"] {
         assert!(!plan(&bench, name).await.has_passthrough, "{name}");
     }
 }

@@ -247,6 +247,7 @@ impl Original {
 /// A generation that plays.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(remote = "Self")]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts of a stored record")]
 pub struct Published {
     pub generation: Generation,
     pub duration_ms: u64,

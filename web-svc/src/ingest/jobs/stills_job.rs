@@ -13,8 +13,8 @@ use crate::{
 };
 
 /// The maximum number of bytes read for a storyboard. It needs about a hundred segments of the smallest
-/// rendition, of some 100 KB each.
-const STORYBOARD_BYTES_MAX: u64 = 64 << 20;
+/// rendition, of some 100 KB each, or of up to 1 MiB if there is only a passthrough.
+const STORYBOARD_BYTES_MAX: u64 = 101 << 20;
 
 /// Makes the poster and extracts the captions.
 pub(super) async fn make(

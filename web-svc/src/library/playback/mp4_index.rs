@@ -100,6 +100,7 @@ pub(crate) async fn build(
     presentation: &Presentation,
 ) -> Result<Mp4Index, IndexError> {
     let key = |track: &Track, file: &str| VideoRecord::media_file(id, generation, track.name.as_str(), file);
+    let places = presentation.places_of_long_segments();
     let (mut index, mut segments) = (Index::default(), Vec::new());
     for (position, track) in presentation.download_tracks().into_iter().enumerate() {
         let init = key(track, INIT_FILE).ok_or(IndexError::Gone)?;
@@ -114,7 +115,10 @@ pub(crate) async fn build(
         return Err(IndexError::Gone);
     }
     // Players read the file from its start, so the segments of the same time follow each other.
-    segments.sort_by_key(|(segment, ..)| segment.number);
+    segments.sort_by_key(|(segment, position, ..)| {
+        let place = if *position == 0 { places.get(segment.number as usize - 1) } else { None };
+        place.copied().unwrap_or(segment.number)
+    });
     for batch in segments.chunks(READS_MAX) {
         let reads: Vec<_> = batch.iter().map(|(.., blob)| segment_head(ring, blob)).collect();
         let heads = try_join_all(reads).await?;

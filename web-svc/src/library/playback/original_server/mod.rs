@@ -125,6 +125,7 @@ impl Sources {
         let url = format!("http://{}/{token}", self.address).parse().expect("an http URL");
         let mut source = Source::new(url).expect("an http URL");
         source.has_trusted_seeks = self.trusted_seeks(id);
+        source.file = Some(id);
         self.table().insert(token, Original { id, len_bytes, source: source.clone(), span: Span::current() });
         OpenSource { sources: self.clone(), token, source }
     }
