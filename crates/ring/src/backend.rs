@@ -61,6 +61,11 @@ impl Ring {
         }
     }
 
+    /// Returns true if new originals get their own storage class in S3. Cheap classes charge for every read.
+    pub fn has_class_for_originals(&self) -> bool {
+        matches!(&self.0, Backend::Bucket(bucket) if bucket.has_originals_class())
+    }
+
     /// Writes a blob, and returns when it is durable. Writing the same content again is not an error.
     ///
     /// First waits until few enough bytes are being written.
@@ -135,17 +140,7 @@ impl Ring {
     /// # Cancel safety
     /// Dropping it drops the requests.
     pub async fn read_all(&self, key: &BlobKey, bytes_max: u64) -> Result<Bytes, RingError> {
-        let mut read = self.open_verified(key).await?;
-        let too_large = || RingError::TooLarge { key: key.clone(), len_bytes: read.total_bytes, bytes_max };
-        if read.total_bytes > bytes_max {
-            return Err(too_large());
-        }
-        let len_bytes = usize::try_from(read.total_bytes).map_err(|_| too_large())?;
-        let mut content = BytesMut::with_capacity(len_bytes);
-        while let Some(chunk) = read.stream.try_next().await? {
-            content.extend_from_slice(&chunk);
-        }
-        Ok(content.freeze())
+        collect(key, self.open_verified(key).await?, bytes_max).await
     }
 
     /// The hash and length of a blob.
@@ -255,6 +250,20 @@ impl Ring {
             Backend::Bucket(_) => None,
         }
     }
+}
+
+/// Reads a whole blob into memory.
+pub(crate) async fn collect(key: &BlobKey, mut read: RingRead, bytes_max: u64) -> Result<Bytes, RingError> {
+    let too_large = || RingError::TooLarge { key: key.clone(), len_bytes: read.total_bytes, bytes_max };
+    if read.total_bytes > bytes_max {
+        return Err(too_large());
+    }
+    let len_bytes = usize::try_from(read.total_bytes).map_err(|_| too_large())?;
+    let mut content = BytesMut::with_capacity(len_bytes);
+    while let Some(chunk) = read.stream.try_next().await? {
+        content.extend_from_slice(&chunk);
+    }
+    Ok(content.freeze())
 }
 
 fn outcome<T>(result: &Result<T, RingError>) -> &'static str {

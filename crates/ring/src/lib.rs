@@ -24,6 +24,7 @@ mod degraded;
 mod degraded_file;
 mod delete;
 mod error;
+mod excerpt;
 pub mod hot_cache;
 mod limits;
 mod nodes;
@@ -51,6 +52,7 @@ pub use self::{
     backend::Ring,
     degraded::{DegradedMark, DegradedPartition, DegradedSnapshot},
     error::RingError,
+    excerpt::Excerpt,
     limits::{BreakerLimits, RingLimits},
     read::{BlobHead, RingRead},
 };

@@ -38,6 +38,11 @@ impl Plan {
         self.copy.as_ref().is_some_and(|copy| !copy.starts.is_empty())
     }
 
+    /// Returns true if the segments of the top rung are stored as excerpts of the original.
+    pub fn has_excerpts(&self) -> bool {
+        self.copy.as_ref().is_some_and(|copy| copy.is_stored_once)
+    }
+
     /// The number of frames in each segment of the top rung.
     pub fn top_segments(&self) -> Vec<u32> {
         match &self.copy {

@@ -120,7 +120,7 @@ impl Pipeline {
                 starts: boundaries.frames,
                 peak_bps: boundaries.peak_bps,
                 level: track.level(),
-                is_stored_once: false,
+                is_stored_once: true,
             };
             Ok(Ok((copy, track.frames())))
         } else {

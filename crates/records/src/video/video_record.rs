@@ -279,6 +279,9 @@ pub struct Published {
     /// True if new players get the early renditions meanwhile.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_early: bool,
+    /// True if the segments of the first rendition are stored as excerpts of the original.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_excerpts: bool,
     /// Fields of newer versions.
     #[serde(skip)]
     pub rest: UnknownFields,

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use triton_api::{
-    BlobHash, BlobKey, Generation,
+    BlobHash, BlobKey,
     rest::{
         backup::{BackupFile, NumberedBlobs},
         transcription::TranscriptionState,
@@ -59,7 +59,7 @@ impl VideoRecord {
             }
             BlobSet::Generation(generation) => {
                 let Some(published) = self.publication(*generation) else { return Vec::new() };
-                let renditions = tracks.iter().filter_map(|track| rendition(self, *generation, track));
+                let renditions = tracks.iter().filter_map(|track| rendition(self, published, track));
                 stills_and_captions(self, published).into_iter().chain(renditions).collect()
             }
         }
@@ -91,14 +91,17 @@ fn original_name(file_name: &str) -> String {
     }
 }
 
-/// The init segment and all segments, which together are an MP4 file.
-fn rendition(video: &VideoRecord, generation: Generation, track: &TrackSummary) -> Option<BackupFile> {
+/// The init segment and all segments, which together are an MP4 file. Excerpts stay as small as they are stored.
+fn rendition(video: &VideoRecord, published: &Published, track: &TrackSummary) -> Option<BackupFile> {
+    let generation = published.generation;
     let name = track.name.as_str();
-    let path = format!("encoded/{generation}/{name}-{}.mp4", track.sizes_hash);
+    let has_excerpts = published.has_excerpts && track.position == 0;
+    let extension = if has_excerpts { "excerpts" } else { "mp4" };
+    let path = format!("encoded/{generation}/{name}-{}.{extension}", track.sizes_hash);
     let (prefix, last) = (format!("v/{}/{generation}/{name}/seg-", video.id), track.durations.len() as u64);
     Some(BackupFile {
         is_encoded: true,
-        len_bytes_min: track.len_bytes,
+        len_bytes_min: if has_excerpts { 0 } else { track.len_bytes },
         blob_bytes_max: track.segment_bytes_max,
         further: Some(NumberedBlobs { prefix, digits: 5, suffix: ".m4s".to_owned(), last }),
         ..single(video, &path, VideoRecord::media_file(video.id, generation, name, INIT_FILE)?)

@@ -371,6 +371,7 @@ fn live_generation(format: &LiveFormat, since: Timestamp) -> Published {
         download_bytes: None,
         growing_since: Some(since),
         is_early: false,
+        has_excerpts: false,
         rest: UnknownFields::new(),
     }
 }

@@ -28,6 +28,10 @@ impl Bucket {
         Ok(Self { originals_class: Some(class), ..self })
     }
 
+    pub(crate) fn has_originals_class(&self) -> bool {
+        self.originals_class.is_some()
+    }
+
     pub(crate) fn without_originals_class(self) -> Self {
         Self { originals_class: None, ..self }
     }

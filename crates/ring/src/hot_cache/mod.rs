@@ -155,7 +155,7 @@ impl BlobCache {
     }
 
     async fn read(&self, ring: &Ring, key: &BlobKey) -> Result<HotBlob, NotLoaded> {
-        let mut read = ring.open_verified(key).await.map_err(NotLoaded::Failed)?;
+        let mut read = ring.open_verified_media(key).await.map_err(NotLoaded::Failed)?;
         let len_bytes = usize::try_from(read.total_bytes).map_err(|_| NotLoaded::Uncacheable)?;
         if read.total_bytes > self.blob_bytes_max {
             return Err(NotLoaded::Uncacheable);

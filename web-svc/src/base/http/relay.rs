@@ -25,7 +25,7 @@ pub(crate) async fn relay(
         Some(Some(part)) => Some(part),
         None => None,
     };
-    let read = match app.ring.open(key, part.clone()).await {
+    let read = match app.ring.open_media(key, part.clone()).await {
         Err(RingError::Range { .. }) => return relay_after_head(app, key, meta, headers).await,
         opened => opened?,
     };
@@ -37,7 +37,7 @@ pub(crate) async fn relay(
             content.answer(Some(&part), Body::from_stream(read.stream))
         }
         // `If-Range` names a different content. This URL never had one, so send the whole content.
-        (Some(_), _) => content.answer(None, Body::from_stream(app.ring.open(key, None).await?.stream)),
+        (Some(_), _) => content.answer(None, Body::from_stream(app.ring.open_media(key, None).await?.stream)),
     }
 }
 
@@ -48,14 +48,14 @@ async fn relay_after_head(
     meta: ContentMeta,
     headers: &HeaderMap,
 ) -> Result<Response, ApiError> {
-    let head = app.ring.head(key).await?;
+    let head = app.ring.head_of_media(key).await?;
     let etag = immutable_content::etag(head.hash)?;
     let content = Content { etag: &etag, len_bytes: head.total_bytes, meta };
     match content.requested_part(headers)? {
         RequestedPart::NotModified => Ok(content.not_modified()),
-        RequestedPart::Whole => content.answer(None, Body::from_stream(app.ring.open(key, None).await?.stream)),
+        RequestedPart::Whole => content.answer(None, Body::from_stream(app.ring.open_media(key, None).await?.stream)),
         RequestedPart::Part(part) => {
-            let read = app.ring.open(key, Some(part.clone())).await?;
+            let read = app.ring.open_media(key, Some(part.clone())).await?;
             content.answer(Some(&part), Body::from_stream(read.stream))
         }
     }

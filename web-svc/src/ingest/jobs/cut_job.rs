@@ -106,7 +106,7 @@ async fn read(
     rendition: &RenditionName,
     file: &str,
 ) -> Result<Bytes, WorkError> {
-    Ok(app.ring.read_all(&key(leased, generation, rendition, file)?, BLOB_BYTES_MAX).await?)
+    Ok(app.ring.read_media(&key(leased, generation, rendition, file)?, BLOB_BYTES_MAX).await?)
 }
 
 fn key(leased: &Leased, generation: Generation, rendition: &RenditionName, file: &str) -> Result<BlobKey, WorkError> {

@@ -7,11 +7,17 @@ use tokio::{
     sync::{Mutex, MutexGuard},
     time::sleep,
 };
+use triton_api::VideoId;
 use triton_media::{EarlyPiece, EarlyTrack, Plan, RenditionOutput, Source};
 use triton_metadata::journal::Change;
 use triton_records::{Encoding, JobKind, JobResult};
 
-use super::{WorkError, encode_job::store_output, lease::Leased, publish::publish_beginning};
+use super::{
+    WorkError,
+    encode_job::{excerpts_of, store_output},
+    lease::Leased,
+    publish::publish_beginning,
+};
 use crate::ingest::Ingest;
 
 /// How often a job that should end looks for its first segment.
@@ -28,7 +34,7 @@ pub(super) async fn make(
     let pipeline = if app.live.run_count() == 0 { app.pipeline.hurrying(piece) } else { app.pipeline.clone() };
     let encoding = Mutex::new(Encoding::default());
     if piece.track == EarlyTrack::Video {
-        let on_segment = |output| store(app, leased, piece, &encoding, output).boxed();
+        let on_segment = |output| store(app, leased, piece, &encoding, output, excerpts_of(plan, source)).boxed();
         let encode = pipeline.encode_early_video(plan, piece, source, &app.work_dir, on_segment, &leased.cancel);
         // Cancel safe: the lock keeps the encoder from being dropped while it stores a segment.
         let made = tokio::select! {
@@ -46,7 +52,7 @@ pub(super) async fn make(
     } else {
         let encoded = pipeline.encode_early_audio(plan, piece, source, &app.work_dir, &leased.cancel).await?;
         for output in &encoded.renditions {
-            store(app, leased, piece, &encoding, output.clone()).await?;
+            store(app, leased, piece, &encoding, output.clone(), None).await?;
         }
     }
     Ok(Some(JobResult::Encoding(encoding.into_inner())))
@@ -75,12 +81,13 @@ async fn store(
     piece: EarlyPiece,
     encoding: &Mutex<Encoding>,
     output: RenditionOutput,
+    excerpts_of: Option<VideoId>,
 ) -> Result<(), WorkError> {
     let mut encoding = encoding.lock().await;
     // The trash lists only the pieces that were known when the early renditions ended.
     let video = app.store.video(leased.job.video_id).await?;
     video.filter(|video| video.value.needs(&leased.job)).ok_or(WorkError::Gone)?;
-    encoding.append(store_output(app, leased, &output).await?);
+    encoding.append(store_output(app, leased, &output, excerpts_of).await?);
     leased.write(app, Change::new(), |job| job.record_encoding(encoding.clone())).await?;
     if piece.first == 1 {
         publish_beginning(app, leased).await;

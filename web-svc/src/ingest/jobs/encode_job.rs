@@ -7,16 +7,16 @@ use bytes::Bytes;
 use futures_util::{FutureExt, StreamExt, TryStreamExt, stream};
 use tokio::sync::Mutex;
 use triton_api::{
-    BlobKey,
+    BlobKey, VideoId,
     rest::{job::JobState, storage::BLOB_BYTES_MAX},
 };
 use triton_media::{Encoded, INIT_FILE, Plan, RenditionOutput, Segment, SoundVerdict, Source, Track, segment_file};
 use triton_metadata::journal::Change;
 use triton_records::{Encoding, JobKind, JobRecord, JobResult, VideoRecord};
-use triton_ring::RingError;
+use triton_ring::{Excerpt, RingError};
 
 use super::{WorkError, cut_job, job_failure::begin_again, lease::Leased, publish};
-use crate::ingest::Ingest;
+use crate::{ingest::Ingest, library::playback::original};
 
 /// Segments written to the ring at the same time. Bounds a job's memory.
 const SEGMENTS_IN_FLIGHT: usize = 4;
@@ -32,11 +32,11 @@ pub(super) async fn video_chunk(
     index: u32,
 ) -> Result<Option<JobResult>, WorkError> {
     if plan.cut.is_some() {
-        return store(app, leased, &cut_job::chunk(app, leased, plan, source, index, false).await?).await;
+        return store(app, leased, &cut_job::chunk(app, leased, plan, source, index, false).await?, None).await;
     }
     let report = reporter(leased);
     let encoded = app.pipeline.encode_chunk(plan, index, source, &app.work_dir, report, &leased.cancel).await?;
-    store(app, leased, &encoded).await
+    store(app, leased, &encoded, excerpts_of(plan, source)).await
 }
 
 /// Encodes a chunk of the extra renditions (AV1), which are not part of the ladder.
@@ -57,11 +57,11 @@ pub(super) async fn extra_chunk(
         return Ok(None);
     }
     if plan.cut.is_some() {
-        return store(app, leased, &cut_job::chunk(app, leased, plan, source, index, true).await?).await;
+        return store(app, leased, &cut_job::chunk(app, leased, plan, source, index, true).await?, None).await;
     }
     let report = reporter(leased);
     let encoded = app.pipeline.encode_extra(plan, index, source, &app.work_dir, report, &leased.cancel).await?;
-    store(app, leased, &encoded).await
+    store(app, leased, &encoded, None).await
 }
 
 /// Encodes an audio track. Viewers can play its beginning while the rest is being encoded.
@@ -78,7 +78,7 @@ pub(super) async fn audio_track(
     let store_part = |output: RenditionOutput| {
         let encoding = &encoding;
         async move {
-            let track = store_output(app, leased, &output).await?;
+            let track = store_output(app, leased, &output, None).await?;
             let mut encoding = encoding.lock().await;
             encoding.append(track);
             let listed_max = usize::try_from(EARLY_AUDIO_SEGMENTS + began.elapsed().as_secs()).unwrap_or(usize::MAX);
@@ -93,6 +93,11 @@ pub(super) async fn audio_track(
             Err(WorkError::Gone)
         }
     }
+}
+
+/// The original, if the plan stores its passthrough as excerpts.
+pub(super) fn excerpts_of(plan: &Plan, source: &Source) -> Option<VideoId> {
+    source.file.filter(|_| plan.has_excerpts())
 }
 
 /// Records the segments encoded so far.
@@ -111,20 +116,31 @@ fn reporter(leased: &Leased) -> impl Fn(f32) + Send + Sync + 'static {
 }
 
 /// Writes all segments to the ring and returns the job's result.
-async fn store(app: &Ingest, leased: &Leased, encoded: &Encoded) -> Result<Option<JobResult>, WorkError> {
+async fn store(
+    app: &Ingest,
+    leased: &Leased,
+    encoded: &Encoded,
+    excerpts_of: Option<VideoId>,
+) -> Result<Option<JobResult>, WorkError> {
     let mut tracks = Vec::with_capacity(encoded.renditions.len());
     for output in encoded.renditions.iter().filter(|output| !output.segments.is_empty()) {
-        tracks.push(store_output(app, leased, output).await?);
+        tracks.push(store_output(app, leased, output, excerpts_of).await?);
     }
     Ok(Some(JobResult::Encoding(Encoding { tracks, ..Encoding::default() })))
 }
 
-/// Writes the finished segments of a rendition and returns its track with their sizes.
-pub(super) async fn store_output(app: &Ingest, leased: &Leased, output: &RenditionOutput) -> Result<Track, WorkError> {
+/// Writes the finished segments of a rendition and returns its track with their sizes. Copied segments become excerpts of
+/// the original `excerpts_of`, if that is named.
+pub(super) async fn store_output(
+    app: &Ingest,
+    leased: &Leased,
+    output: &RenditionOutput,
+    excerpts_of: Option<VideoId>,
+) -> Result<Track, WorkError> {
     // Every part writes the init segment. The ring accepts identical content again and refuses different content, which
     // proves that the parts fit together.
     app.ring.put(&key_of(leased, output, INIT_FILE)?, output.init.clone()).await?;
-    let writes = output.segments.iter().map(|segment| store_segment(app, leased, output, segment).boxed());
+    let writes = output.segments.iter().map(|segment| store_segment(app, leased, output, segment, excerpts_of).boxed());
     let stored = stream::iter(writes.collect::<Vec<_>>()).buffered(SEGMENTS_IN_FLIGHT);
     let lengths: Vec<u64> = stored.try_collect().await?;
     let mut track = output.track();
@@ -145,8 +161,16 @@ async fn store_segment(
     leased: &Leased,
     output: &RenditionOutput,
     segment: &Segment,
+    excerpts_of: Option<VideoId>,
 ) -> Result<u64, WorkError> {
     let key = key_of(leased, output, &segment_file(segment.number))?;
+    if let Some(original) = excerpts_of.filter(|_| !segment.copied.is_empty()) {
+        // Every attempt copies the same bytes.
+        let content = tokio::fs::read(&segment.path).await?;
+        let ranges = segment.copied.iter().flat_map(|range| original::in_parts(original, range.clone()));
+        app.ring.put(&key, Excerpt::blob_of(content.into(), ranges)).await?;
+        return Ok(segment.bytes_len);
+    }
     let earlier = if leased.job.leases > 1 { read_earlier_segment(app, &key).await? } else { None };
     let content = match earlier {
         Some(content) => content,

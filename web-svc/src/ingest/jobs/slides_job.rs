@@ -118,7 +118,7 @@ async fn footage(
     for file in std::iter::once(INIT_FILE.to_owned()).chain(numbers.into_iter().map(segment_file)) {
         let key = VideoRecord::media_file(job.video_id, job.generation, rendition.track.name.as_str(), &file);
         let bytes_max = FOOTAGE_BYTES_MAX.saturating_sub(content.len() as u64);
-        content.extend_from_slice(&app.ring.read_all(&key.ok_or(WorkError::Gone)?, bytes_max).await?);
+        content.extend_from_slice(&app.ring.read_media(&key.ok_or(WorkError::Gone)?, bytes_max).await?);
     }
     Ok(Footage { content, start_ms })
 }

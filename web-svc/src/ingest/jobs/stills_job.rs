@@ -100,7 +100,7 @@ async fn read_segments(
     for file in std::iter::once(INIT_FILE.to_owned()).chain(files) {
         let (id, generation) = (leased.job.video_id, leased.job.generation);
         let key = VideoRecord::media_file(id, generation, rendition.track.name.as_str(), &file);
-        let content = app.ring.read_all(&key.ok_or(WorkError::Gone)?, remaining_bytes).await?;
+        let content = app.ring.read_media(&key.ok_or(WorkError::Gone)?, remaining_bytes).await?;
         remaining_bytes = remaining_bytes.saturating_sub(content.len() as u64);
         segments.push(content);
     }

@@ -104,7 +104,7 @@ fn read_blobs(
 ) -> BoxStream<'static, Result<Bytes, RingError>> {
     let open = move |(key, part): (BlobKey, Range<u64>)| {
         let ring = ring.clone();
-        async move { ring.open(&key, Some(part)).await.map(|read| read.stream) }
+        async move { ring.open_media(&key, Some(part)).await.map(|read| read.stream) }
     };
     match blobs {
         Ok(blobs) => stream::iter(within(blobs, range)).then(open).try_flatten().boxed(),

@@ -119,6 +119,7 @@ impl GenerationOutput {
             download_bytes: None,
             growing_since: None,
             is_early: false,
+            has_excerpts: self.plan.has_excerpts(),
             rest: UnknownFields::new(),
         }
     }

@@ -131,7 +131,7 @@ pub(crate) async fn build(
 }
 
 async fn segment_head(ring: &Ring, key: &BlobKey) -> Result<Vec<u8>, RingError> {
-    let read = ring.open(key, Some(0..SEGMENT_HEAD_BYTES_MAX)).await?;
+    let read = ring.open_media(key, Some(0..SEGMENT_HEAD_BYTES_MAX)).await?;
     let pieces: Vec<Bytes> = read.stream.try_collect().await?;
     Ok(pieces.concat())
 }

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use bytes::Bytes;
 use futures_util::{Stream, StreamExt, TryStreamExt, stream};
-use triton_api::VideoId;
+use triton_api::{BlobKey, VideoId};
 use triton_records::{PART_BYTES, VideoRecord};
 use triton_ring::{Ring, RingError};
 
@@ -36,5 +36,13 @@ pub fn pieces(mut range: Range<u64>) -> impl Iterator<Item = (u64, Range<u64>)> 
         range.start += len;
         piece_bytes = (piece_bytes * 2).min(PART_BYTES);
         (len > 0).then_some((part, start..start + len))
+    })
+}
+
+/// Divides a range of an original at the ends of its parts.
+pub(crate) fn in_parts(id: VideoId, range: Range<u64>) -> impl Iterator<Item = (BlobKey, Range<u64>)> {
+    (range.start / PART_BYTES..range.end.div_ceil(PART_BYTES)).map(move |part| {
+        let start = part * PART_BYTES;
+        (VideoRecord::original_part(id, part), range.start.saturating_sub(start)..(range.end - start).min(PART_BYTES))
     })
 }

@@ -122,7 +122,7 @@ async fn find_frame(
 }
 
 async fn read(app: &Library, key: Option<BlobKey>) -> Result<Bytes, ApiError> {
-    Ok(app.ring.read_all(&key.ok_or_else(not_ready)?, SEGMENT_BYTES_MAX).await?)
+    Ok(app.ring.read_media(&key.ok_or_else(not_ready)?, SEGMENT_BYTES_MAX).await?)
 }
 
 fn not_ready() -> ApiError {

@@ -166,6 +166,11 @@ fn is_tuned_plan(record: &MetadataRecord) -> bool {
     RecordKind::of(&record.key) == RecordKind::Plan && serde_json::from_str(record.value.get()).is_ok_and(is_tuned)
 }
 
+fn is_of_cheap_upload(record: &MetadataRecord) -> bool {
+    let is_new = |Deflated::<Plan>(plan)| plan.copy.is_some();
+    RecordKind::of(&record.key) == RecordKind::Plan && serde_json::from_str(record.value.get()).is_ok_and(is_new)
+}
+
 fn is_of_assignments(record: &MetadataRecord) -> bool {
     let has_many = |collection: CollectionRecord| collection.hand_in_links.len() > Assignments::FORMER_MAX;
     let kind = RecordKind::of(&record.key);
@@ -175,6 +180,9 @@ fn is_of_assignments(record: &MetadataRecord) -> bool {
 
 /// The newest feature that a record needs.
 pub(crate) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
+    if is_of_cheap_upload(record) {
+        return Some(Feature::CheapUploads);
+    }
     if has_several_editions(record) {
         return Some(Feature::WatchAgain);
     }

@@ -111,7 +111,11 @@ fn with_early_if_shown(app: &Library, before: &VideoRecord, plan: &Plan) -> Plan
     let next = before.next_generation();
     let mut planned = before.clone();
     let is_shown = planned.apply(Event::Planned(next), app.now()).is_ok() && planned.may_grow(next);
-    let plan = Plan { early: None, ..plan.clone() };
+    let mut plan = Plan { early: None, ..plan.clone() };
+    if let Some(copy) = &mut plan.copy {
+        // A worker that plans again does not know the class.
+        copy.is_stored_once &= !app.ring.has_class_for_originals();
+    }
     if is_shown && app.membership.require(Feature::EarlyRenditions).is_ok() { plan.with_early() } else { plan }
 }
 
