@@ -13,6 +13,7 @@ const VIDEOS: &str = "GET /api/v1/videos";
 
 pub(crate) fn video(title: &str, state: VideoState) -> Video {
     Video {
+        missing_qualities: None,
         etag: None,
         cuts: None,
         files: None,

@@ -24,6 +24,7 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         description: record.description.clone(),
         state: record.state,
         playable: published.is_some(),
+        missing_qualities: record.missing_qualities(),
         live: record
             .arriving()
             .filter(|one| !one.is_over())
@@ -187,6 +188,8 @@ fn subject(record: &JobRecord, siblings: &[JobRecord]) -> String {
     match record.kind {
         JobKind::Chunk { index } => format!("video, chunk {} of {chunks}", index + 1),
         JobKind::Extra { index } => format!("video in AV1, chunk {} of {chunks}", index + 1),
+        JobKind::Deferred { index } => format!("further qualities, chunk {}", index + 1),
+        JobKind::FinalizeDeferred => "publication of further qualities".to_owned(),
         JobKind::Audio { index } => format!("audio, track {}", index + 1),
         JobKind::Early(EarlyPiece { track: EarlyTrack::Video, first, .. }) => {
             format!("early video, from segment {first}")

@@ -55,8 +55,8 @@ pub use video::{
     video_record::{HandIn, LinkRecord, LinkTarget, Original, PART_BYTES, Published, VideoAccess, VideoRecord},
 };
 pub use video_media::{
-    BlobSet, BroadcastEvent, BroadcastRecord, CaptionSources, CompleteCaption, CutsRecord, DeckRecord, Download,
-    EndReason, Event, FileNumber, FormerFileRecord, FoundFiles, FoundVideos, Mark, Media, MovedCaptions, SlidesRecord,
-    SourceNote, Version, Work, cut_chapters,
+    BlobSet, BroadcastEvent, BroadcastRecord, CaptionSources, CompleteCaption, CutsRecord, DeckRecord, Deferred,
+    Download, EndReason, Event, FileNumber, FormerFileRecord, FoundFiles, FoundVideos, Mark, Media, MovedCaptions,
+    SlidesRecord, SourceNote, Version, Work, cut_chapters,
 };
 pub use work_mark::{GroupChange, RestoreRecord, Task, TaskRecord, WorkKind, WorkMark};

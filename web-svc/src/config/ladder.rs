@@ -1,6 +1,7 @@
-//! The flag that chooses the renditions of new videos.
+//! The flags that choose the renditions of new videos, and their time.
 
 use clap::{Args, ValueEnum};
+use triton_api::rest::video::EncodeTime;
 
 /// The settings of the ladder.
 #[derive(Debug, Clone, Args)]
@@ -16,6 +17,10 @@ pub struct LadderArgs {
         hide_possible_values = true
     )]
     ladder: Ladder,
+    /// The time at which new videos get all their qualities. With `when-watched`, they play in one quality until people
+    /// watch them, and have no preview thumbnails and no searchable slides
+    #[arg(long, global = true, env = "TRITON_ENCODE", default_value = "always", value_name = "always|when-watched", value_parser = EncodeTime::parse)]
+    pub(crate) encode: EncodeTime,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]

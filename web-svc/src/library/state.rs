@@ -3,7 +3,7 @@
 use std::{ops::Deref, sync::Arc};
 
 use tokio::sync::Semaphore;
-use triton_api::rest::feature::Feature;
+use triton_api::rest::{feature::Feature, video::EncodeTime};
 use triton_http::{ApiError, PublicUrl};
 use triton_media::Pipeline;
 use triton_metadata::store::{StoreError, caption_index::CaptionIndex};
@@ -15,6 +15,7 @@ use super::{
     playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
     streams::Ports,
     videos::{
+        demand::Demand,
         followers::Followers,
         job_summary::{JobSummaries, JobSummary},
         lifecycle::{backlog::Beginning, forecast::Forecast},
@@ -59,6 +60,10 @@ pub struct LibraryParts {
     pub(crate) position_writer: PositionWriter,
     /// The maximum length of the videos of one person that are being processed, in minutes.
     pub(crate) queued_minutes_max: u32,
+    /// The time at which videos get their ladder, unless their upload names one.
+    pub(crate) encode: EncodeTime,
+    /// Adds up the watching of videos whose ladder waits for it.
+    pub(crate) demand: Demand,
     /// The place to which encoders send.
     pub(crate) rtmp_ports: Ports,
     /// The cache or CDN for segments, if there is one.

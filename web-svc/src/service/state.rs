@@ -27,6 +27,7 @@ use crate::{
         playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
         state::LibraryParts,
         videos::{
+            demand::Demand,
             followers::Followers,
             job_summary::JobSummaries,
             lifecycle::{backlog::Beginning, forecast::Forecast},
@@ -106,6 +107,8 @@ pub(super) async fn build(config: &Config, opened: Opened<'_>) -> Result<Operati
         followers: Followers::default(),
         position_writer: PositionWriter::new(metadata.store.clone(), Arc::clone(&metadata.journal)),
         queued_minutes_max: config.queued_minutes_max,
+        encode: config.ladder.encode,
+        demand: Demand::default(),
         rtmp_ports: config.live.ports(opened.rtmp_addresses),
         media_url: config.audience.media_url.clone().map(Arc::new),
         embed_origins: config.embed_origins().map(Into::into),

@@ -33,7 +33,8 @@ pub struct Job {
     /// The title of that video. Absent if the video is gone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub video_title: Option<String>,
-    /// The type of work: `audio`, `chunk`, `extra`, `poster`, `finalize`, `finalize-extra`, `speech`, `slides`, `early`.
+    /// The type of work: `audio`, `chunk`, `extra`, `poster`, `finalize`, `finalize-extra`, `speech`, `slides`, `early`,
+    /// `deferred`, `finalize-deferred`.
     pub kind: String,
     /// A description of the work, such as `chunk 3 of 12`.
     pub subject: String,

@@ -126,7 +126,8 @@ const QUEUE: Group = Group {
 
 const JOBS: Group = Group {
     title: "Jobs and background work",
-    note: "`kind` is `chunk`, `audio`, `poster`, `finalize`, `early` or `slides`, for AV1 `extra` or `finalize-extra`, and for automatic \
+    note: "`kind` is `chunk`, `audio`, `poster`, `finalize`, `early` or `slides`, for watched videos `deferred` or \
+           `finalize-deferred`, for AV1 `extra` or `finalize-extra`, and for automatic \
            captions `speech`.",
     metrics: &[
         counter(

@@ -28,8 +28,9 @@ impl Presentation {
 
     /// The ladder and the audio of a plan, with estimates for the values that only the encoder knows.
     pub fn planned(generation: Generation, plan: &Plan) -> Self {
-        // Early segments can stand in only for segments that are at least as long.
-        let count = if plan.has_long_copy() { 1 } else { plan.rungs.len() };
+        // Early segments can stand in only for segments that are at least as long. Deferred rungs may never exist.
+        let count =
+            if plan.has_long_copy() || (plan.is_deferred && plan.has_passthrough) { 1 } else { plan.rungs.len() };
         let frames = plan.top_segments();
         let video = plan.rungs.iter().take(count).map(|rung| planned_video(plan, rung, codecs_of(rung), &frames));
         let audio = planned_audio(plan, |position| RenditionName::audio(position.into()));
@@ -48,6 +49,19 @@ impl Presentation {
     /// Unlike [`Presentation::new`], this keeps audio that is slightly longer than the video.
     fn of_whole_tracks(generation: Generation, video: Vec<VideoRendition>, audio: Vec<AudioRendition>) -> Self {
         Self { audio, ..Self::new(generation, Growth::Complete, video, Vec::new()) }
+    }
+}
+
+impl VideoRendition {
+    /// The early video of a plan as a rendition that stays, with estimated sizes. `codecs` is known if a segment exists.
+    pub fn on_request(plan: &Plan, codecs: Option<&str>) -> Option<Self> {
+        let rung = plan.early.as_ref()?;
+        let mut video = planned_video(plan, rung, codecs.unwrap_or(codecs_of(rung)), &plan.early_frames());
+        let bps = video.track.average_bandwidth_bps();
+        for segment in &mut video.track.segments {
+            segment.bytes_len = bps * segment.duration_ticks / u64::from(video.track.timescale.max(1)) / 8;
+        }
+        Some(video)
     }
 }
 

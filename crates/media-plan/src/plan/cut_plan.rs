@@ -63,7 +63,7 @@ impl Plan {
         let encoded = self.encoded_rungs().iter().chain(&self.extra).map(|rung| rung.name.clone());
         let copied = encoded.filter(|name| uncut.video().iter().any(|one| one.track.name == *name)).collect();
         let cut = Some(CutPlan { keep, uncut: uncut.generation, copied });
-        Ok(Self { grid, has_passthrough: false, copy: None, cut, ..self }.with_affordable_chunks())
+        Ok(Self { grid, has_passthrough: false, copy: None, is_deferred: false, cut, ..self }.with_affordable_chunks())
     }
 
     /// The kept parts, rounded to frames. Empty if the plan has no cuts.

@@ -46,6 +46,9 @@ pub struct Plan {
     /// The details of the passthrough.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub copy: Option<CopyPlan>,
+    /// True if the ladder waits until people watch the video. Meanwhile, they get the passthrough or the early video.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_deferred: bool,
     /// True if each encoded segment has a single keyframe. Workers that do not know this field write one every two
     /// seconds, with the same init segment, so their chunks fit.
     #[serde(default, rename = "quiet", skip_serializing_if = "std::ops::Not::not")]
@@ -98,6 +101,7 @@ impl Plan {
             grid,
             has_passthrough: false,
             copy: None,
+            is_deferred: false,
             is_quiet: is_symbol,
             audio,
             preset: None,
@@ -145,11 +149,24 @@ impl Plan {
     pub fn work(&self, frames: u64) -> u32 {
         let pixels = u64::from(self.info.video.width) * u64::from(self.info.video.height);
         let divisor = match (self.cut.is_some() || self.is_quiet, self.has_passthrough) {
+            _ if self.is_deferred => 64,
             (true, _) => 4,
             (false, true) => 2,
             (false, false) => 1,
         };
         u32::try_from((pixels.saturating_mul(frames) >> 20) / divisor).unwrap_or(u32::MAX).max(1)
+    }
+
+    /// Lets the ladder wait for viewers, if they have something else to watch. Call it after [`Self::with_early`].
+    #[must_use]
+    pub fn deferred(self) -> Self {
+        let has_picture = !self.info.video.is_waveform && !self.info.video.is_symbol();
+        Self { is_deferred: has_picture && (self.has_passthrough || self.early.is_some()), ..self }
+    }
+
+    /// Returns true if only the early video plays until the ladder is ordered.
+    pub fn is_on_request(&self) -> bool {
+        self.is_deferred && !self.has_passthrough
     }
 
     /// All video renditions.

@@ -31,6 +31,8 @@ use crate::{
 impl Pipeline {
     /// Encodes all video renditions of the ladder for one chunk, as files below a new private directory in `work_dir`.
     ///
+    /// A deferred plan only copies its passthrough.
+    ///
     /// The result contains every frame of the grid once and in order, even if the container seeks inaccurately. Each
     /// run lists the frames it saw; if it began too late, another run seeks further back.
     ///
@@ -66,7 +68,9 @@ impl Pipeline {
         } else {
             None
         };
-        let mut encoded = if task.rungs.is_empty() {
+        let mut encoded = if plan.is_deferred {
+            Encoded { renditions: Vec::new(), source_ended: false, directory }
+        } else if task.rungs.is_empty() {
             if let Some(copied) = &copied {
                 let seconds = plan.info.video.frame_rate.seconds(task.chunk.frames());
                 Box::pin(self.check_copy(copied, seconds, directory.path(), cancel)).await?;

@@ -48,6 +48,14 @@ impl Store {
         Ok(row.get::<i64, _>(0).unsigned_abs())
     }
 
+    /// The number of unfinished pieces that the viewers of all videos have asked for.
+    pub async fn awaited_early_jobs(&self) -> Result<u64, StoreError> {
+        let query = sqlx::query("SELECT COUNT(*) FROM jobs WHERE state IN ('waiting', 'running') AND priority = ?");
+        let row =
+            query.bind(JobRecord::VIEWER_PRIORITY).fetch_one(&self.readers).await.during("counting early jobs")?;
+        Ok(row.get::<i64, _>(0).unsigned_abs())
+    }
+
     /// Videos with early jobs whose early renditions were superseded before `before`, or have ended. At most `limit`.
     pub async fn expired_early(&self, before: Timestamp, limit: u32) -> Result<Vec<(VideoId, Generation)>, StoreError> {
         let query = sqlx::query(
@@ -55,6 +63,7 @@ impl Store {
              FROM (SELECT DISTINCT video_id, generation FROM jobs WHERE kind = ?1 AND created_ms < ?2) j
              JOIN videos v ON v.id = j.video_id JOIN records r ON r.key = 'video/' || j.video_id
              WHERE COALESCE(unixepoch(json_extract(r.value, '$.early_superseded_at')) < ?2 / 1000, v.state = 'ready')
+               AND NOT COALESCE(r.value ->> '$.published.deferred.is_on_request', FALSE)
              LIMIT ?3",
         );
         let query = query.bind(JobRules::EARLY.label).bind(before.as_millisecond()).bind(limit);

@@ -15,15 +15,21 @@ use super::{
 /// A job with its record's key and revision.
 pub type JobRow = (RecordKey, Stored<JobRecord>);
 
-/// The jobs that a worker may lease at the time `?1`: waiting, due, of the current generation of their video, and permitted
+/// The condition that the generation of the job `j` plays on request. It does so until an edit is complete.
+const PLAYS_ON_REQUEST: &str = "EXISTS (SELECT 1 FROM records own WHERE own.key = 'video/' || j.video_id
+    AND own.value ->> '$.published.deferred.is_on_request' AND own.value ->> '$.published.generation' = j.generation)";
+
+/// The jobs that a worker may lease at the time `?1`: waiting, due, of a generation that their video needs, and permitted
 /// by the rules of their kind. `?2` lists the kinds that the worker can run.
 pub(super) fn from_runnable() -> String {
     let cases = JobRules::ALL.map(|rules| format!("WHEN '{}' THEN {}", rules.label, condition(rules))).join(" ");
+    let early = JobRules::EARLY.label;
     format!(
         "FROM jobs j INDEXED BY jobs_by_state
-         CROSS JOIN videos v ON v.id = j.video_id AND v.generation = j.generation CROSS JOIN records r ON r.key = j.record_key
+         CROSS JOIN videos v ON v.id = j.video_id CROSS JOIN records r ON r.key = j.record_key
          WHERE j.state = 'waiting' AND j.not_before_ms <= ?1
-           AND j.kind IN (SELECT value FROM json_each(?2)) AND CASE j.kind {cases} END"
+           AND j.kind IN (SELECT value FROM json_each(?2))
+           AND ((v.generation = j.generation AND CASE j.kind {cases} END) OR (j.kind = '{early}' AND {PLAYS_ON_REQUEST}))"
     )
 }
 

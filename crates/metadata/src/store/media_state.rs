@@ -53,6 +53,8 @@ pub struct MediaState {
     pub chosen_poster: Option<Arc<str>>,
     /// True if generations other than the playing one may show removed parts or a replaced file.
     pub hides_other_generations: bool,
+    /// True if watching orders its ladder.
+    pub awaits_viewers: bool,
     /// The broadcast, if viewers get its live generation.
     pub broadcast: Option<Arc<BroadcastRecord>>,
 }
@@ -100,6 +102,7 @@ impl MediaState {
             loans: None,
             chosen_poster: None,
             hides_other_generations: false,
+            awaits_viewers: false,
             broadcast: None,
         }
     }
@@ -134,6 +137,7 @@ impl MediaState {
             loans: (!loans.is_empty()).then(|| loans.into()),
             chosen_poster: video.shown_poster().map(Arc::from),
             hides_other_generations: video.hides_other_generations(),
+            awaits_viewers: video.awaits_viewers(),
             broadcast: video.shown_broadcast().cloned().map(Arc::new),
         }
     }

@@ -44,11 +44,13 @@ impl Store {
     pub async fn next_track_to_pack(&self, after: &str) -> Result<Option<RecordKey>, StoreError> {
         let query = sqlx::query(
             "SELECT key FROM records WHERE key > ? AND key < 'track0' AND NOT EXISTS (
-                 SELECT 1 FROM jobs WHERE video_id = substr(key, 7, 22) AND +state <> 'failed' AND kind NOT IN (?, ?))
+                 SELECT 1 FROM jobs WHERE video_id = substr(key, 7, 22) AND +state <> 'failed' AND kind NOT IN (?, ?, ?))
              ORDER BY key LIMIT 1",
         );
         let query =
             query.bind(after.max("track/").to_owned()).bind(JobRules::SPEECH.label).bind(JobRules::SLIDES.label);
+        // A video that plays on request keeps its early jobs.
+        let query = query.bind(JobRules::EARLY.label);
         let row = query.fetch_optional(&self.readers).await.during("looking for renditions to pack")?;
         Ok(row.map(|row| RecordKey::from_stored(row.get(0))))
     }

@@ -34,6 +34,13 @@ pub enum JobKind {
     Finalize,
     /// Publishes the renditions of the extra set.
     FinalizeExtra,
+    /// Encodes one chunk of a ladder that has waited for viewers.
+    Deferred {
+        /// The position in the plan.
+        index: u32,
+    },
+    /// Runs twice: it creates the jobs of such a ladder, and publishes it after them.
+    FinalizeDeferred,
     /// Transcribes one piece of the audio, and creates the job for the next one.
     Speech(Piece),
     /// Reads the slides in one piece of the video, and creates the job for the next one.
@@ -104,19 +111,24 @@ impl JobRules {
     pub const EXTRA: Self = Self { ability: Some(Ability::Av1), ..Self::optional("extra") };
     pub const FINALIZE_EXTRA: Self =
         Self { after: After::Ready(&[Self::EXTRA.label]), ..Self::optional("finalize-extra") };
+    pub const DEFERRED: Self = Self { after: After::Ready(&[]), ..Self::optional("deferred") };
+    pub const FINALIZE_DEFERRED: Self =
+        Self { after: After::Ready(&[Self::DEFERRED.label]), ..Self::optional("finalize-deferred") };
     pub const SPEECH: Self =
         Self { ability: Some(Ability::Speech), after: After::Ready(&[]), yields: true, ..Self::optional("speech") };
     pub const SLIDES: Self = Self { label: "slides", ability: Some(Ability::Slides), ..Self::SPEECH };
     pub const EARLY: Self = Self::optional("early");
 
     /// The rules of all kinds. Workers lease only these.
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 11] = [
         Self::CHUNK,
         Self::AUDIO,
         Self::POSTER,
         Self::FINALIZE,
         Self::EXTRA,
         Self::FINALIZE_EXTRA,
+        Self::DEFERRED,
+        Self::FINALIZE_DEFERRED,
         Self::SPEECH,
         Self::SLIDES,
         Self::EARLY,
@@ -149,6 +161,8 @@ impl JobKind {
             Self::Poster => JobRules::POSTER,
             Self::Finalize => JobRules::FINALIZE,
             Self::FinalizeExtra => JobRules::FINALIZE_EXTRA,
+            Self::Deferred { .. } => JobRules::DEFERRED,
+            Self::FinalizeDeferred => JobRules::FINALIZE_DEFERRED,
             Self::Speech(_) => JobRules::SPEECH,
             Self::Slides(_) => JobRules::SLIDES,
             Self::Early(_) => JobRules::EARLY,
@@ -185,13 +199,13 @@ impl fmt::Display for JobKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let label = self.label();
         match self {
-            Self::Chunk { index } | Self::Extra { index } => write!(f, "{label}-{index:05}"),
+            Self::Chunk { index } | Self::Extra { index } | Self::Deferred { index } => write!(f, "{label}-{index:05}"),
             Self::Audio { index } => write!(f, "{label}-{index}"),
             Self::Speech(Piece { run, index, .. }) | Self::Slides(Piece { run, index, .. }) => {
                 write!(f, "{label}-{run}-{index:05}")
             }
             Self::Early(piece) => write!(f, "{}{}", Self::early_prefix(piece.track), Self::early_suffix(piece.first)),
-            Self::Poster | Self::Finalize | Self::FinalizeExtra => f.write_str(label),
+            Self::Poster | Self::Finalize | Self::FinalizeExtra | Self::FinalizeDeferred => f.write_str(label),
         }
     }
 }

@@ -107,6 +107,9 @@ impl JobRecord {
     /// The lowest priority number of imports and restores. They come after the captions of new uploads.
     pub const BULK_PRIORITY: i64 = 3 << 38;
 
+    /// The priority number of ladders that have waited for viewers. They come after new uploads, and before imports.
+    pub const DEFERRED_PRIORITY: i64 = Self::BULK_PRIORITY;
+
     /// The lowest priority number of jobs in the extra set. They come after the ladders of all videos.
     pub const EXTRA_PRIORITY: i64 = 1 << 40;
 
@@ -210,18 +213,11 @@ impl JobRecord {
             ..Self::new(video_id, generation, kind, priority, now)
         };
         // Among the beginnings of videos, all first chunks come before all second chunks, and so on.
-        let chunks = plan.grid.chunks.iter().map(|chunk| Self {
+        let chunks = plan.grid.chunks.iter().filter(|_| !plan.is_on_request()).map(|chunk| Self {
             work: Some(plan.work(chunk.frames())),
             ..job(JobKind::Chunk { index: chunk.index }, 2 * i64::from(chunk.index), chunk.frames())
         });
-        let extra = plan.grid.chunks.iter().filter(|_| !plan.extra.is_empty());
-        let extra = extra.map(|chunk| {
-            let priority = Self::EXTRA_PRIORITY + i64::from(chunk.index);
-            // An extra chunk takes about twice as long as the same chunk of the whole ladder.
-            job(JobKind::Extra { index: chunk.index }, priority, 2 * chunk.frames())
-        });
-        let last = extra.clone().next_back();
-        let extra = extra.chain(last.map(|last| job(JobKind::FinalizeExtra, last.priority + 1, 0)));
+        let extra = if plan.is_deferred { Vec::new() } else { Self::of_extra_set(video_id, generation, plan, now) };
         // Audio comes after the first chunk. The poster comes after the video's own second chunk, and not after those
         // of all videos, because people look for it when they upload several files. The cost of both is small compared
         // with the video track, and its exact value only affects the progress bar.
@@ -232,7 +228,23 @@ impl JobRecord {
             .map(|track| EarlyPiece::starting_at(track, 1, plan.early_segments(track), &[]))
             .into_iter()
             .filter(|piece| piece.count > 0)
+            // Nobody may ever watch a deferred video.
+            .map(|piece| if plan.is_deferred { EarlyPiece { count: 1, ..piece } } else { piece })
             .map(|piece| job(JobKind::Early(piece), Self::HEAD_PRIORITY, 0));
         chunks.chain(audio).chain(stills).chain(heads).chain(extra).collect()
+    }
+
+    /// The jobs that encode and publish the extra set, if the plan has one.
+    pub fn of_extra_set(video_id: VideoId, generation: Generation, plan: &Plan, now: Timestamp) -> Vec<Self> {
+        let job =
+            |kind, priority, cost_frames| Self { cost_frames, ..Self::new(video_id, generation, kind, priority, now) };
+        let extra = plan.grid.chunks.iter().filter(|_| !plan.extra.is_empty());
+        let extra = extra.map(|chunk| {
+            let priority = Self::EXTRA_PRIORITY + i64::from(chunk.index);
+            // An extra chunk takes about twice as long as the same chunk of the whole ladder.
+            job(JobKind::Extra { index: chunk.index }, priority, 2 * chunk.frames())
+        });
+        let last = extra.clone().next_back();
+        extra.chain(last.map(|last| job(JobKind::FinalizeExtra, last.priority + 1, 0))).collect()
     }
 }

@@ -13,7 +13,8 @@ use triton_api::{
 };
 
 use crate::{
-    Availability, CaptionRecord, Event, ImportRecord, LoanRecord, Media, audience::FormerAudience, title_of_file,
+    Availability, CaptionRecord, Deferred, Event, ImportRecord, LoanRecord, Media, audience::FormerAudience,
+    title_of_file,
 };
 
 /// The length in bytes of each part of an original except the last one.
@@ -282,6 +283,9 @@ pub struct Published {
     /// True if the segments of the first rendition are stored as excerpts of the original.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_excerpts: bool,
+    /// Set while its ladder waits for viewers, or is being added.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deferred: Option<Deferred>,
     /// Fields of newer versions.
     #[serde(skip)]
     pub rest: UnknownFields,

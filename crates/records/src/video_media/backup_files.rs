@@ -36,7 +36,8 @@ impl VideoRecord {
             }
             // A former file is encoded again if somebody brings it back.
             BlobSet::Generation(generation) => {
-                with_renditions && self.published.iter().chain(self.uncut()).any(|one| one.generation == *generation)
+                let is_stored = |one: &Published| one.generation == *generation && !one.needs_jobs(self.encode);
+                with_renditions && self.published.iter().chain(self.uncut()).any(is_stored)
             }
         }
     }

@@ -89,7 +89,9 @@ impl Media {
         all.extend(captions.map(|caption| BlobSet::Caption(caption.file.clone())));
         all.extend(self.arriving().map(|_| BlobSet::Slices));
         all.extend(self.shown_broadcast().map(|_| BlobSet::Generation(BroadcastRecord::GENERATION)));
-        all.extend(self.early_generation().and(in_work).map(BlobSet::Early));
+        all.extend(
+            self.early_generation().filter(|_| in_work.is_some() || self.published.is_some()).map(BlobSet::Early),
+        );
         all.extend(posters.cloned().map(BlobSet::Poster));
         all.extend(self.note.clone().map(BlobSet::Note));
         all.extend(self.slides.iter().flat_map(SlidesRecord::blobs));
@@ -134,7 +136,8 @@ impl Media {
         }
         self.early_superseded_at.take_if(|_| !exists(&BlobSet::Early(self.generation)));
         let has_caption = |caption: &CaptionRecord| exists(&BlobSet::Caption(caption.file.clone()));
-        let is_lost = |published: &mut Published| !exists(&BlobSet::Generation(published.generation));
+        let encode = self.encode;
+        let is_lost = |one: &mut Published| one.needs_jobs(encode) || !exists(&BlobSet::Generation(one.generation));
         self.replacement.take_if(|file| !exists(&BlobSet::Original(file.id(self.id))));
         self.former_files.retain(|former| exists(&BlobSet::Original(former.original.id(self.id))));
         self.set_aside.retain(|key| BlobSet::of(key).is_none_or(|(_, set)| exists(&set)));

@@ -372,6 +372,7 @@ fn live_generation(format: &LiveFormat, since: Timestamp) -> Published {
         growing_since: Some(since),
         is_early: false,
         has_excerpts: false,
+        deferred: None,
         rest: UnknownFields::new(),
     }
 }

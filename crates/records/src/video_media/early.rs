@@ -12,6 +12,9 @@ impl Media {
 
     /// The generation whose early renditions may be made and played, if its plan has them.
     pub fn early_generation(&self) -> Option<Generation> {
+        if let Some(published) = self.published.as_ref().filter(|published| published.is_on_request()) {
+            return Some(published.generation);
+        }
         let is_open = self.may_grow(self.generation) || self.early_superseded_at.is_some();
         is_open.then_some(self.generation)
     }

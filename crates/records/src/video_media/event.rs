@@ -8,7 +8,7 @@ use triton_api::{
     rest::{
         caption::CAPTIONS_MAX,
         editing::TimeRange,
-        video::{FailureCause, Rendition, VideoState},
+        video::{EncodeTime, FailureCause, Rendition, VideoState},
     },
 };
 
@@ -36,6 +36,12 @@ pub enum Event<'a> {
     Encoded(Published, Vec<TimeRange>, Vec<MovedCaptions>),
     /// The extra set is complete, so the generation has these renditions.
     Extended(Generation, Vec<Rendition>),
+    /// Somebody has chosen when the video gets its ladder. `Always` orders one that waits.
+    EncodeTimeChosen(EncodeTime),
+    /// A deferred generation has got its ladder.
+    Completed(Published),
+    /// A deferred generation cannot be completed or played, so another one has to follow.
+    DeferredFailed(Generation),
     /// Open players no longer get the early renditions of a generation that was complete before this time.
     EarlyExpired(Timestamp),
     Failed(Generation, FailureCause, String),
@@ -111,7 +117,7 @@ impl Media {
     /// The media after an event.
     pub(crate) fn after(mut self, event: Event<'_>, now: Timestamp) -> Result<Self, Refusal> {
         let is_possible_during_upload = matches!(event, Event::Received(_) | Event::Planned(_) | Event::Recovered(_))
-            || matches!(event, Event::Broadcast(_) | Event::VersionDescribed(..))
+            || matches!(event, Event::Broadcast(_) | Event::VersionDescribed(..) | Event::EncodeTimeChosen(_))
             || matches!(event, Event::TranscriptionRequested(Occasion::Upload, _) | Event::SlidesHidden(_))
             || matches!(
                 event,
@@ -146,6 +152,9 @@ impl Media {
                     published.renditions = renditions;
                 }
             }
+            Event::EncodeTimeChosen(time) => self.encode = Some(time),
+            Event::Completed(published) => self.complete(published, now)?,
+            Event::DeferredFailed(generation) => self.fail_deferred(generation, now)?,
             Event::EarlyExpired(before) => self.expire_early(before),
             Event::Failed(generation, cause, reason) => self.fail(generation, cause, reason)?,
             Event::Retried => {
@@ -184,7 +193,7 @@ impl Media {
                 self.captions.extend(captions.unwrap_or_default());
                 self.transcription = Some(transcription);
             }
-            Event::SlidesQueued { is_requested } => self.begin_slides(is_requested, now),
+            Event::SlidesQueued { is_requested } => self.queue_slides(is_requested, now),
             Event::SlidesRead(slides) => {
                 require(self.is_reading_slides(slides.generation, slides.run), LATE)?;
                 self.slides = Some(slides);

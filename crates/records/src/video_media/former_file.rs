@@ -87,7 +87,10 @@ impl Media {
         self.former_files.push(FormerFileRecord {
             original: std::mem::replace(&mut self.original, original),
             replaced_at: now,
-            published: self.published.take().filter(|published| published.growing_since.is_none()),
+            published: self
+                .published
+                .take()
+                .filter(|published| published.growing_since.is_none() && !published.is_on_request()),
             cuts: std::mem::replace(&mut self.cuts, cuts),
             captions: self.captions.clone(),
             chapters: chapter_lines(&self.description),

@@ -16,6 +16,7 @@ mod blobs;
 mod broadcast;
 mod cut_chapters;
 mod cuts_record;
+mod deferred;
 mod early;
 mod edit_notes;
 mod end_reason;
@@ -39,7 +40,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{
     BlobKey, Generation, VideoId,
-    rest::video::{FailureCause, VideoState},
+    rest::video::{EncodeTime, FailureCause, VideoState},
 };
 
 use super::{CaptionRecord, Original, Published, TranscriptionRecord};
@@ -48,6 +49,7 @@ pub use blobs::BlobSet;
 pub use broadcast::{BroadcastEvent, BroadcastRecord, Mark};
 pub use cut_chapters::cut_chapters;
 pub use cuts_record::{CompleteCaption, CutsRecord};
+pub use deferred::Deferred;
 pub use edit_notes::SourceNote;
 pub use end_reason::EndReason;
 pub use event::Event;
@@ -95,6 +97,9 @@ pub struct Media {
     /// The generation that plays.
     #[serde(default)]
     pub published: Option<Published>,
+    /// The choice of its upload, or `Always` since its ladder was ordered. Without one, the server's setting applies.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub encode: Option<EncodeTime>,
     /// The time at which the generation became complete, while open players still get its early renditions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     early_superseded_at: Option<Timestamp>,

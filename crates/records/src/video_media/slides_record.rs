@@ -86,7 +86,10 @@ impl Media {
     pub(super) fn is_reading_slides(&self, generation: Generation, run: u64) -> bool {
         let is_open =
             |slides: &SlidesRecord| (slides.generation, slides.run) == (generation, run) && !slides.is_complete;
-        self.state == VideoState::Ready && generation == self.generation && self.slides.as_ref().is_some_and(is_open)
+        self.state == VideoState::Ready
+            && generation == self.generation
+            && self.missing_qualities().is_none()
+            && self.slides.as_ref().is_some_and(is_open)
     }
 
     pub(super) fn begin_slides(&mut self, is_requested: bool, now: Timestamp) {

@@ -43,6 +43,7 @@ impl Media {
             generation: Generation::new(0),
             last_generation: None,
             published: None,
+            encode: None,
             early_superseded_at: None,
             captions: Vec::new(),
             transcription: None,
@@ -63,9 +64,18 @@ impl Media {
     /// The work for the next plan. A cut video first needs its generation without cuts.
     pub fn work(&self) -> Work<'_> {
         match (&self.replacement, &self.cuts, self.uncut()) {
-            (None, Some(cuts), Ok(uncut)) if self.has_chosen_sound(uncut) => Work::Cut(uncut, &cuts.keep),
+            (None, Some(cuts), Ok(uncut)) if self.can_be_cut(uncut) => Work::Cut(uncut, &cuts.keep),
             _ => Work::Encode,
         }
+    }
+
+    fn can_be_cut(&self, uncut: &Published) -> bool {
+        self.has_chosen_sound(uncut) && !uncut.is_on_request() && !uncut.has_failed()
+    }
+
+    /// The file that the jobs of a generation read. One that plays on request may outlast the start of a replacement.
+    pub fn file_of(&self, generation: Generation) -> &Original {
+        if generation == self.generation { self.file_in_work() } else { &self.original }
     }
 
     /// The file that the current generation encodes.
@@ -88,6 +98,7 @@ impl Media {
         match job.kind {
             JobKind::Speech(piece) => self.is_transcribing(job.generation, piece.run),
             JobKind::Slides(piece) => self.is_reading_slides(job.generation, piece.run),
+            JobKind::Deferred { .. } | JobKind::FinalizeDeferred => self.is_completing(job.generation),
             JobKind::Early(_) => self.early_generation() == Some(job.generation),
             _ => job.generation == self.generation && self.state != VideoState::Failed,
         }
@@ -100,12 +111,15 @@ impl Media {
         let has_left_slides = before.slides_job(now).is_some_and(|job| !self.needs(&job));
         let has_left_early = before.early_generation().is_some() && self.early_generation().is_none();
         let has_left_generation = self.generation != before.generation || self.state == VideoState::Failed;
-        has_left_run || has_left_slides || has_left_early || has_left_generation
+        let has_left_deferred = before.deferred_job(now).is_some_and(|job| !self.needs(&job));
+        has_left_run || has_left_slides || has_left_deferred || has_left_early || has_left_generation
     }
 
-    /// The first jobs of a transcription and a reading of slides that have begun since `before`. Commit them with the record.
+    /// The first jobs of a transcription, a reading of slides and an ordered ladder that have begun since `before`. Commit them
+    /// with the record.
     pub fn new_jobs(&self, before: &Self, now: Timestamp) -> Vec<JobRecord> {
-        self.speech_job(now).into_iter().chain(self.slides_job(now)).filter(|job| !before.needs(job)).collect()
+        let jobs = [self.speech_job(now), self.slides_job(now), self.deferred_job(now)];
+        jobs.into_iter().flatten().filter(|job| !before.needs(job)).collect()
     }
 
     fn speech_job(&self, now: Timestamp) -> Option<JobRecord> {
@@ -186,9 +200,10 @@ impl Media {
             self.continue_work(now);
             return Ok(());
         }
-        let has_played_early = self.published.replace(published).is_some_and(|former| former.is_early);
+        let keeps_early = published.is_on_request();
+        let has_played_early = self.published.replace(published).is_some_and(|former| former.is_early) && !keeps_early;
         self.enter(VideoState::Ready, self.generation);
-        if self.has_pending_sound() {
+        if self.needs_another_generation() {
             self.continue_work(now);
             return Ok(());
         }
@@ -198,11 +213,15 @@ impl Media {
         Ok(())
     }
 
+    fn needs_another_generation(&self) -> bool {
+        self.has_pending_sound() || self.published.as_ref().is_some_and(Published::has_failed)
+    }
+
     /// Leaves the current generation. The video is ready if nothing is missing, and joins the backlog otherwise.
     pub(super) fn continue_work(&mut self, now: Timestamp) {
         // The backlog may be writing a plan with this number right now.
         let skipped = self.next_generation();
-        let is_done = !self.has_pending_edit() && !self.has_pending_sound() && self.uncut().is_ok();
+        let is_done = !self.has_pending_edit() && !self.needs_another_generation() && self.uncut().is_ok();
         match self.published.as_ref().filter(|_| is_done) {
             Some(published) => self.enter(VideoState::Ready, published.generation),
             None => self.enter(VideoState::Queued, skipped.next()),

@@ -108,7 +108,7 @@ async fn record_encoding(app: &Ingest, leased: &Leased, encoding: Encoding) -> R
 }
 
 /// Returns a callback that stores the encoder's progress for the next renewal of the lease.
-fn reporter(leased: &Leased) -> impl Fn(f32) + Send + Sync + 'static {
+pub(super) fn reporter(leased: &Leased) -> impl Fn(f32) + Send + Sync + 'static {
     let progress = leased.progress.clone();
     move |done| {
         progress.send_replace(done);
@@ -116,7 +116,7 @@ fn reporter(leased: &Leased) -> impl Fn(f32) + Send + Sync + 'static {
 }
 
 /// Writes all segments to the ring and returns the job's result.
-async fn store(
+pub(super) async fn store(
     app: &Ingest,
     leased: &Leased,
     encoded: &Encoded,
@@ -171,7 +171,9 @@ async fn store_segment(
         app.ring.put(&key, Excerpt::blob_of(content.into(), ranges)).await?;
         return Ok(segment.bytes_len);
     }
-    let earlier = if leased.job.leases > 1 { read_earlier_segment(app, &key).await? } else { None };
+    // An edit that is undone makes a deferred ladder begin again.
+    let may_repeat = leased.job.leases > 1 || matches!(leased.job.kind, JobKind::Deferred { .. });
+    let earlier = if may_repeat { read_earlier_segment(app, &key).await? } else { None };
     let content = match earlier {
         Some(content) => content,
         None => tokio::fs::read(&segment.path).await?.into(),

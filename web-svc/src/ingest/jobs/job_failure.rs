@@ -15,7 +15,7 @@ use triton_media::{PipelineError, Plan};
 use triton_metadata::journal::{Change, JournalError};
 use triton_records::{Event, JobKind, JobRecord};
 
-use super::{WorkError, lease::Leased, slides_job, speech_job};
+use super::{WorkError, deferred_job, lease::Leased, slides_job, speech_job};
 use crate::{
     ingest::Ingest,
     library::videos::lifecycle::{Commit, generation, timelines},
@@ -93,7 +93,15 @@ async fn retry(
 /// Ends a job that the video does not need, without a result. Manifests list only complete renditions, so they omit an
 /// extra one with this gap.
 async fn skip(app: &Ingest, leased: &Leased, last_error: &str) -> Result<(), WorkError> {
-    tracing::error!(last_error, "the job gives up, and the video goes without its result");
+    if Box::pin(deferred_job::give_up(app, &leased.job)).await? {
+        tracing::warn!(last_error, "the video cannot go on with its plan, and is encoded again");
+        // Only early jobs remain, because their generation plays meanwhile.
+        if leased.job.kind.early_piece().is_none() {
+            return Ok(());
+        }
+    } else {
+        tracing::error!(last_error, "the job gives up, and the video goes without its result");
+    }
     leased
         .write(app, Change::new(), |job| {
             job.state = JobState::Done;
@@ -131,7 +139,8 @@ async fn fail_video(app: &Ingest, leased: &Leased, error: &WorkError) -> Result<
 pub(super) async fn begin_again(app: &Ingest, leased: &Leased, plan: &Plan, error: &str) -> Result<(), WorkError> {
     let video = app.store.video(leased.job.video_id).await?;
     let video = video.filter(|video| video.value.needs(&leased.job)).ok_or(WorkError::Gone)?;
-    if video.value.state == VideoState::Ready {
+    // The plan of a generation that plays on request does not fit the file that replaces it.
+    if video.value.state == VideoState::Ready || leased.job.generation != video.value.generation {
         return skip(app, leased, error).await;
     }
     generation::begin::<WorkError>(app, &video.value, plan, app.now(), leased.job.is_bulk(), |_| Ok(())).await?;

@@ -1,6 +1,7 @@
 //! Job processing: leases jobs from the journal, runs them and commits their results.
 
 mod cut_job;
+mod deferred_job;
 mod early_job;
 mod embedded_captions;
 mod encode_job;

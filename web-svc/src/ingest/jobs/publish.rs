@@ -62,16 +62,14 @@ async fn try_publish_beginning(app: &Ingest, leased: &Leased) -> Result<(), Work
 pub(super) async fn publish(app: &Ingest, leased: &Leased, plan: &Plan, source: &Source) -> Result<(), WorkError> {
     let (id, generation) = (leased.job.video_id, leased.job.generation);
     let output = GenerationOutput::of(app, id, generation).await?.ok_or(WorkError::Gone)?;
-    let presentation = output.presentation(Growth::Complete);
+    let presentation = output.first_presentation();
     if !presentation.is_playable() {
         return Err(WorkError::Empty);
     }
-    let mut published = output.published(&presentation);
-    if !published.storyboard {
-        published.storyboard = stills_job::make_storyboard_if_possible(app, leased, presentation.smallest()).await?;
+    let mut published = Published { deferred: output.deferred(), ..output.published(&presentation) };
+    if !plan.is_deferred {
+        look_at_pictures(app, leased, plan, source, &presentation, &mut published).await?;
     }
-    // No viewer waits for it here.
-    published.notices.extend(app.pipeline.interlacing_notice(plan, source, &leased.cancel).await?);
     if plan.cut.is_some() {
         cut_job::finish(app, leased, &presentation, &mut published).await?;
     }
@@ -93,7 +91,9 @@ pub(super) async fn publish(app: &Ingest, leased: &Leased, plan: &Plan, source: 
     if leased.job.is_bulk() && after.open_transcription().is_some_and(|one| one.occasion == Occasion::Upload) {
         after.apply(Event::TranscriptionRequested(Occasion::Background, None), app.now())?;
     }
-    slides::queue(app, &mut after, plan)?;
+    if !plan.is_deferred {
+        slides::queue(app, &mut after, plan)?;
+    }
     if after.is_edited() && !stills_job::is_stored(app, leased, SourceNote::FILE).await? {
         let note = SourceNote { original: after.original.clone(), keep: after.timeline().0.to_vec(), is_noted: true };
         let json = serde_json::to_vec(&note).map_err(std::io::Error::from)?;
@@ -102,6 +102,22 @@ pub(super) async fn publish(app: &Ingest, leased: &Leased, plan: &Plan, source: 
     let (commit, change) = Commit::prepare::<WorkError>(app, video, after).await?;
     leased.finish(app, change, None).await?;
     commit.follow_up().await;
+    Ok(())
+}
+
+/// Adds the results that need much decoding, and for which no viewer waits.
+pub(super) async fn look_at_pictures(
+    app: &Ingest,
+    leased: &Leased,
+    plan: &Plan,
+    source: &Source,
+    presentation: &Presentation,
+    published: &mut Published,
+) -> Result<(), WorkError> {
+    if !published.storyboard {
+        published.storyboard = stills_job::make_storyboard_if_possible(app, leased, presentation.smallest()).await?;
+    }
+    published.notices.extend(app.pipeline.interlacing_notice(plan, source, &leased.cancel).await?);
     Ok(())
 }
 
@@ -136,6 +152,6 @@ fn tracks(presentation: &Presentation) -> Vec<TrackRecord> {
 }
 
 /// The video renditions with their positions in the list of tracks.
-fn video_tracks(presentation: &Presentation) -> impl Iterator<Item = (u32, &VideoRendition)> {
+pub(super) fn video_tracks(presentation: &Presentation) -> impl Iterator<Item = (u32, &VideoRendition)> {
     (0..).zip(presentation.video())
 }

@@ -9,7 +9,7 @@ use triton_metadata::journal::Change;
 use triton_records::{JobKind, JobRecord};
 
 use super::{
-    WorkError, early_job, encode_job,
+    WorkError, deferred_job, early_job, encode_job,
     job_failure::failed,
     lease::Leased,
     publish::{self, publish, publish_extra},
@@ -97,12 +97,17 @@ async fn work(app: &Ingest, leased: &Leased) -> Result<(), WorkError> {
     }
     let video = app.store.video(job.video_id).await?.ok_or(WorkError::Gone)?;
     let plan = app.store.plan(job.video_id, job.generation).await?.ok_or(WorkError::Gone)?;
-    let file = video.value.file_in_work();
+    if matches!(job.kind, JobKind::Deferred { .. } | JobKind::FinalizeDeferred) && !video.value.needs(job) {
+        return leased.delete(app, Change::new()).await;
+    }
+    let file = video.value.file_of(job.generation);
     let opened = app.sources.open(file.id(job.video_id), file.len_bytes);
     let source = opened.source();
     let result = match job.kind {
         JobKind::Chunk { index } => encode_job::video_chunk(app, leased, &plan, source, index).await,
         JobKind::Extra { index } => encode_job::extra_chunk(app, leased, &plan, source, index).await,
+        JobKind::Deferred { index } => Box::pin(deferred_job::chunk(app, leased, &plan, source, index)).await,
+        JobKind::FinalizeDeferred => return Box::pin(deferred_job::finish(app, leased, &plan, source)).await,
         JobKind::Audio { index } => encode_job::audio_track(app, leased, &plan, source, index).await,
         JobKind::Early(piece) => Box::pin(early_job::make(app, leased, &plan, source, piece)).await,
         JobKind::Poster => stills_job::make(app, leased, &plan, source).await,

@@ -6,7 +6,7 @@ use triton_api::{
     CollectionId, ProblemType, Refusal, VideoId,
     rest::{
         feature::Feature,
-        video::{UploadQuery, Visibility},
+        video::{EncodeTime, UploadQuery, Visibility},
     },
 };
 use triton_records::{Event, Title, TitleError, VideoRecord, checked_tags};
@@ -46,6 +46,7 @@ pub struct Details {
     pub is_draft: bool,
     /// True if its encoding gives way to other uploads.
     pub(super) is_bulk: bool,
+    encode: Option<EncodeTime>,
     /// The video whose file the upload replaces. All details except `watch_again` are ignored then.
     pub(super) replaces: Option<VideoId>,
     pub(super) watch_again: bool,
@@ -101,6 +102,7 @@ impl Details {
         self.visibility = self.visibility.or(query.visibility);
         self.collection = self.collection.or(query.collection);
         self.is_bulk = query.bulk;
+        self.encode = query.encode;
     }
 
     /// Checks that the caller may upload into the collection, and that no older service would ignore a restriction.
@@ -169,6 +171,9 @@ impl Details {
         record.check_times()?;
         record.is_released = self.is_draft.then_some(false);
         record.is_bulk = self.is_bulk;
+        if let Some(time) = self.encode {
+            record.apply(Event::EncodeTimeChosen(time), now)?;
+        }
         record.set_replaced(self.replaces, self.watch_again);
         record.apply(Event::Described(self.description.clone().unwrap_or_default()), now)
     }

@@ -54,6 +54,11 @@ impl Playable {
         self.state.hides_other_generations
     }
 
+    /// Returns true if watching orders the ladder.
+    pub(crate) fn awaits_viewers(&self) -> bool {
+        self.state.awaits_viewers
+    }
+
     /// The broadcast, if this is its live generation and players get it.
     pub(crate) fn broadcast(&self, generation: Generation) -> Option<&BroadcastRecord> {
         self.state.broadcast.as_deref().filter(|_| generation == BroadcastRecord::GENERATION)

@@ -21,6 +21,8 @@ use crate::library::{Library, videos::find};
 pub(crate) const WAIT_MAX: Duration = Duration::from_secs(120);
 /// The longest pause between two looks at the jobs. A job can begin to fit when another worker joins.
 const LOOK_INTERVAL: Duration = Duration::from_secs(2);
+/// All videos together may queue this many times the jobs of one track. Further ones could not be played in time.
+const QUEUE_FACTOR: u64 = 6;
 
 /// A segment that a player has asked for.
 #[derive(Debug, Clone, Copy)]
@@ -42,7 +44,8 @@ enum Found {
 /// Returns the rendition that has the segment: the early one, or for audio perhaps the final one.
 ///
 /// # Errors
-/// 404 if the video has no such segment, and 503 if its job has given up or takes longer than [`WAIT_MAX`].
+/// 404 if the video has no such segment, and 503 if the queue is full, or if its job has given up or takes longer than
+/// [`WAIT_MAX`].
 ///
 /// # Cancel safety
 /// A job that has been ordered stays.
@@ -124,8 +127,17 @@ async fn order(
         return Err(ApiError::not_found("The video has no such segment."));
     }
     // Further requests wait without a job, so those that players give up cause no work.
-    if app.store.open_early_jobs(id, generation, track).await? >= open_jobs_max(app) {
+    let open_jobs = app.store.open_early_jobs(id, generation, track).await?;
+    if open_jobs >= open_jobs_max(app) {
         return Ok(());
+    }
+    if app.store.awaited_early_jobs().await? >= QUEUE_FACTOR * open_jobs_max(app) {
+        let detail = "The server is encoding too many videos for their viewers. Try again in a while.";
+        return if open_jobs > 0 || has_lost_job {
+            Ok(())
+        } else {
+            Err(ApiError::busy(detail).with_retry_after_seconds(10))
+        };
     }
     let others: Vec<_> = near.iter().filter_map(|job| job.kind.early_piece()).collect();
     let piece = EarlyPiece::starting_at(track, number, segments, &others);

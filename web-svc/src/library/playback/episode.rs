@@ -1,6 +1,6 @@
 //! The file that podcast apps get. They play few formats, and recognise them by the extension in the address.
 
-use triton_api::Generation;
+use triton_api::{Generation, ProblemType};
 use triton_http::ApiError;
 use triton_records::{Download, Published, VideoRecord};
 
@@ -9,6 +9,7 @@ use crate::library::Library;
 
 /// The extensions and media types of the originals that apps get unchanged. Their renditions would turn them into videos.
 const AUDIO_FORMATS: [(&str, &str); 2] = [("mp3", "audio/mpeg"), ("m4a", "audio/x-m4a")];
+const RETRY_SECONDS: u32 = 600;
 
 /// A video as an episode of a podcast.
 pub(crate) struct Episode {
@@ -41,10 +42,18 @@ impl Episode {
         Some(Self { name: format!("episode.{extension}"), media_type, announced_bytes, source })
     }
 
+    pub(crate) fn has_renditions(&self) -> bool {
+        matches!(self.source, Source::Renditions(_))
+    }
+
     /// The file. The first call for a video can take seconds.
     pub(crate) async fn open(self, app: &Library, video: &VideoRecord) -> Result<DownloadFile, ApiError> {
         match self.source {
             Source::Download(file) => Ok(file),
+            Source::Renditions(_) if video.published.as_ref().is_some_and(Published::is_on_request) => {
+                let detail = "This video is not encoded yet. Try again in some minutes.";
+                Err(ApiError::new(ProblemType::Unavailable, detail).with_retry_after_seconds(RETRY_SECONDS))
+            }
             Source::Renditions(generation) => {
                 let index = app.mp4_indexes.of(app, video.id, generation).await?;
                 Ok(DownloadFile::of_renditions(video, generation, index))

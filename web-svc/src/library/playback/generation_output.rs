@@ -2,10 +2,13 @@
 
 use jiff::Timestamp;
 use triton_api::{Generation, UnknownFields, VideoId, rest::job::JobState, timeline::Timeline};
-use triton_media::{AudioRendition, AudioTrack, EarlyTrack, Growth, Plan, Presentation, RenditionName, VideoRendition};
+use triton_media::{
+    AudioRendition, AudioTrack, EarlyTrack, Growth, Plan, Presentation, RenditionName, Track, VideoRendition,
+};
 use triton_metadata::store::StoreError;
-use triton_records::{Encoding, JobKind, JobRecord, Published, cut_chapters};
+use triton_records::{Deferred, Encoding, JobKind, JobRecord, Published, cut_chapters};
 
+use super::presentation;
 use crate::library::Library;
 
 /// The file name of the poster.
@@ -21,6 +24,8 @@ pub(crate) struct GenerationOutput {
     generation: Generation,
     plan: Plan,
     jobs: Vec<JobRecord>,
+    /// The published renditions of a deferred plan, whose jobs may be deleted by now.
+    stored: Vec<Track>,
 }
 
 /// The descriptions of a growing video that list all of it.
@@ -35,8 +40,14 @@ impl GenerationOutput {
     pub(crate) async fn of(app: &Library, id: VideoId, generation: Generation) -> Result<Option<Self>, StoreError> {
         let Some(plan) = app.store.plan(id, generation).await? else { return Ok(None) };
         let jobs = app.store.jobs_of(id, generation).await?;
-        let jobs = jobs.into_iter().map(|(_, job)| job.value).collect();
-        Ok(Some(Self { generation, plan, jobs }))
+        let mut jobs: Vec<_> = jobs.into_iter().map(|(_, job)| job.value).collect();
+        let mut stored = Vec::new();
+        if plan.is_deferred && app.store.video(id).await?.is_some_and(|one| one.value.publication(generation).is_some())
+        {
+            stored.extend(presentation::complete(&app.store, id, generation).await?.tracks().cloned());
+            jobs.retain(|job| !job.kind.rules().is_needed);
+        }
+        Ok(Some(Self { generation, plan, jobs, stored }))
     }
 
     /// Returns true if enough has been encoded for playback to begin.
@@ -50,6 +61,9 @@ impl GenerationOutput {
     }
 
     fn has_ladder_begun(&self) -> bool {
+        if self.plan.is_on_request() {
+            return false;
+        }
         let beginning = self.plan.chunk(0).map_or(0, |chunk| chunk.segments.len());
         has_beginning(self.jobs.iter().map(|job| {
             let can_play = || job.encoding().is_some_and(|encoding| encoding.segments() >= beginning);
@@ -62,7 +76,7 @@ impl GenerationOutput {
     pub(crate) fn growth(&self, since: Timestamp, now: Timestamp) -> Growth {
         let is_needed = |kind| matches!(kind, JobKind::Chunk { .. } | JobKind::Audio { .. });
         let is_open = |job: &JobRecord| is_needed(job.kind) && job.state != JobState::Done;
-        if self.jobs.is_empty() || self.jobs.iter().any(is_open) {
+        if self.jobs.is_empty() || self.jobs.iter().any(is_open) || self.plan.is_on_request() {
             return Growth::Growing { since, now };
         }
         Growth::Complete
@@ -72,6 +86,23 @@ impl GenerationOutput {
     pub(crate) fn presentation(&self, growth: Growth) -> Presentation {
         let (video, audio) = self.renditions();
         Presentation::new(self.generation, growth, video, audio).expecting(&self.plan)
+    }
+
+    /// The renditions with which the video becomes ready.
+    pub(crate) fn first_presentation(&self) -> Presentation {
+        let (mut video, audio) = self.renditions();
+        if self.plan.is_on_request() {
+            video.extend(VideoRendition::on_request(&self.plan, self.early_codecs()));
+        }
+        Presentation::new(self.generation, Growth::Complete, video, audio)
+    }
+
+    /// The state of a deferred plan when the video becomes ready.
+    pub(crate) fn deferred(&self) -> Option<Deferred> {
+        let is_on_request = self.plan.is_on_request();
+        let has_no_head = self.head(EarlyTrack::Video).is_some_and(|job| job.state == JobState::Done)
+            && self.early_codecs().is_none();
+        self.plan.is_deferred.then_some(Deferred { is_on_request, has_failed: is_on_request && has_no_head })
     }
 
     /// Describes the early renditions alone, and together with the planned ladder. `ladder` is the part of it that exists.
@@ -120,6 +151,7 @@ impl GenerationOutput {
             growing_since: None,
             is_early: false,
             has_excerpts: self.plan.has_excerpts(),
+            deferred: None,
             rest: UnknownFields::new(),
         }
     }
@@ -141,7 +173,9 @@ impl GenerationOutput {
         let mut encoding = Encoding::default();
         let parts = self.jobs.iter().filter_map(JobRecord::encoding).flat_map(|encoding| &encoding.tracks);
         parts.for_each(|part| encoding.append(part.clone()));
-        let track = |name: &RenditionName| encoding.tracks.iter().find(|track| track.name == *name).cloned();
+        let track = |name: &RenditionName| {
+            encoding.tracks.iter().chain(&self.stored).find(|track| track.name == *name).cloned()
+        };
         let video = self.plan.video_renditions().filter_map(|rung| {
             let track = track(&rung.name)?;
             Some(VideoRendition {

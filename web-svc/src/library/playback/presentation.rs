@@ -37,12 +37,17 @@ pub(crate) async fn read(
     published: &Published,
     choice: WhileEarly,
 ) -> Result<Option<Presentation>, ApiError> {
-    let Some(since) = published.growing_since else {
+    // The page changes to the ladder as soon as viewers have ordered it.
+    let since = (published.is_on_request() && choice == WhileEarly::Both).then(|| app.now());
+    let Some(since) = published.growing_since.or(since) else {
         return Ok(Some(complete(&app.store, id, published.generation).await?));
     };
     let growing = app.growing.describe(app, id, published.generation, since).await;
     let Some(growing) = growing.map_err(StoreError::into_api_error)? else { return Ok(None) };
     let presentation = match (&growing.early, choice) {
+        (None, _) if published.is_on_request() => {
+            return Ok(Some(complete(&app.store, id, published.generation).await?));
+        }
         (None, _) | (_, WhileEarly::Ladder) => &growing.ladder,
         (Some(early), WhileEarly::Early) => &early.alone,
         (Some(early), WhileEarly::Both) => &early.with_ladder,

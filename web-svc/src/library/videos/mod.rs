@@ -1,6 +1,7 @@
 //! Videos as a whole: finding, editing and deleting them, and the generations that their jobs encode.
 
 pub(crate) mod captions;
+pub(crate) mod demand;
 pub(crate) mod details;
 pub(crate) mod duplicates;
 pub mod followers;

@@ -167,7 +167,7 @@ fn is_tuned_plan(record: &MetadataRecord) -> bool {
 }
 
 fn is_of_cheap_upload(record: &MetadataRecord) -> bool {
-    let is_new = |Deflated::<Plan>(plan)| plan.copy.is_some();
+    let is_new = |Deflated::<Plan>(plan)| plan.copy.is_some() || plan.is_deferred;
     RecordKind::of(&record.key) == RecordKind::Plan && serde_json::from_str(record.value.get()).is_ok_and(is_new)
 }
 

@@ -66,6 +66,7 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "editVideo"
         | "deleteVideo"
         | "retryVideo"
+        | "encodeVideo"
         | "followVideo"
         | "listCaptions"
         | "putCaption"

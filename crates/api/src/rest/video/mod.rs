@@ -10,7 +10,8 @@ use utoipa::ToSchema;
 
 pub use self::audience::{Audience, Viewers};
 pub use self::requests::{
-    DeleteQuery, PosterQuery, PosterTime, ShowQuery, UploadQuery, VideoForm, VideoPatch, VideoQuery, VideoSort,
+    DeleteQuery, EncodeTime, PosterQuery, PosterTime, ShowQuery, UploadQuery, VideoForm, VideoPatch, VideoQuery,
+    VideoSort,
 };
 use super::{
     account::GroupName,
@@ -36,6 +37,8 @@ pub mod route {
     pub const RESTORE: &str = "/api/v1/videos/{id}/restore";
     /// Process a failed video again.
     pub const RETRY: &str = "/api/v1/videos/{id}/retry";
+    /// Order the qualities that a video lacks.
+    pub const ENCODING: &str = "/api/v1/videos/{id}/encoding";
     /// Server-sent events about one video.
     pub const EVENTS: &str = "/api/v1/videos/{id}/events";
     /// Choose the preview image.
@@ -145,6 +148,15 @@ pub struct Rendition {
     pub codecs: String,
 }
 
+/// The state of a video whose encoding waits for viewers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct MissingQualities {
+    /// True if viewers or a request have ordered the other qualities.
+    pub ordered: bool,
+    /// True if the one quality is encoded while people watch it. Otherwise, it has the frames of the original.
+    pub on_request: bool,
+}
+
 /// The playback paths of a video on the web service.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Playback {
@@ -194,6 +206,9 @@ pub struct Video {
     pub state: VideoState,
     /// True if the video can be played now.
     pub playable: bool,
+    /// Present while the video has only one quality, because its encoding waits for viewers. It then has no storyboard and no slides.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub missing_qualities: Option<MissingQualities>,
     /// Null unless the video is a broadcast that has not ended. It becomes playable a few seconds after its start.
     #[serde(default)]
     #[schema(required)]

@@ -104,6 +104,36 @@ pub struct UploadQuery {
     /// True for a part of an import. Its encoding gives way to other uploads and their captions.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub bulk: bool,
+    /// The time at which the video gets all its qualities. The default is that of the server's flag `--encode`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[param(inline)]
+    pub encode: Option<EncodeTime>,
+}
+
+/// The time at which a video gets all its qualities.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum EncodeTime {
+    /// After its upload.
+    Always,
+    /// When people watch it. Until then, it plays in one quality.
+    WhenWatched,
+}
+
+impl EncodeTime {
+    /// Its name in flags and in the API.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Always => "always",
+            Self::WhenWatched => "when-watched",
+        }
+    }
+
+    /// Reads the value of a flag.
+    pub fn parse(name: &str) -> Result<Self, &'static str> {
+        let found = [Self::Always, Self::WhenWatched].into_iter().find(|time| time.name() == name);
+        found.ok_or("write `always` or `when-watched`")
+    }
 }
 
 /// The order of a video list.

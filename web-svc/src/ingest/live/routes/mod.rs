@@ -60,7 +60,7 @@ pub(crate) fn routes() -> OpenApiRouter<Ingest> {
 async fn begin(State(app): State<Ingest>, caller: Identity, request: Request) -> Result<impl IntoResponse, ApiError> {
     caller.require_upload()?;
     let Json(new) = <Json<NewBroadcast> as axum::extract::FromRequest<()>>::from_request(request, &()).await?;
-    let record = live::begin(&app, &caller, new).await?;
+    let record = Box::pin(live::begin(&app, &caller, new)).await?;
     let location = video::route::VIDEO.replace("{id}", &record.id.to_string());
     Ok((StatusCode::CREATED, [(LOCATION, location)], Json(view(&app, &caller, &record).await?)))
 }

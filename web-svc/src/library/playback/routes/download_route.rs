@@ -2,7 +2,7 @@
 
 use axum::{body::Body, extract::State, response::Response};
 use futures_util::StreamExt as _;
-use http::{HeaderMap, header};
+use http::{HeaderMap, Method, header};
 use serde::Deserialize;
 use triton_accounts::{Action, may};
 use triton_api::{
@@ -23,6 +23,7 @@ use crate::{
         Library,
         access::{Authorized, Download},
         playback::{download_file::DownloadFile, episode::Episode},
+        videos::demand,
     },
 };
 
@@ -73,16 +74,24 @@ pub(super) async fn download(
         (status = 206, description = "The requested range of the file.", content((Binary = "video/mp4"), (Binary = "audio/mpeg"), (Binary = "audio/x-m4a"))),
         (status = 403, description = "The owner has turned off downloads."),
         (status = 404, description = "The video does not exist, is not ready, or has another format."),
+        (status = 503, description = "The video has waited for viewers, and is being encoded now. See `Retry-After`."),
     )
 )]
 pub(super) async fn download_episode(
     State(app): State<Library>,
     Authorized { permit, video, .. }: Authorized<Download>,
     Path(EpisodePath { file }): Path<EpisodePath>,
+    method: Method,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let episode = Episode::of(&video.value).filter(|episode| episode.name == file);
     let episode = episode.ok_or_else(|| ApiError::not_found("The video has no such file now. Load the feed again."))?;
+    // Some apps send no GET while HEAD fails.
+    let needs_ladder =
+        method == Method::GET || video.value.missing_qualities().is_some_and(|missing| missing.on_request);
+    if episode.has_renditions() && video.value.awaits_viewers() && needs_ladder && !demand::is_crawler(&headers) {
+        demand::order_for_viewers(&app, permit.id());
+    }
     let media_type = episode.media_type;
     let file = episode.open(&app, &video.value).await?;
     send(&app, permit.id(), &file, media_type, &headers).await

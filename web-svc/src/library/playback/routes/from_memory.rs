@@ -39,7 +39,7 @@ pub(crate) fn answer(app: &Library, uri: &Uri, headers: &HeaderMap) -> Option<(&
 
 fn segment(app: &Library, playable: &Playable, path: &MediaFile<'_>, headers: &HeaderMap) -> Option<Response> {
     let MediaFile { id, generation, rendition, file } = path;
-    if playable.publication() != Publication::Playing(*generation) {
+    if playable.publication() != Publication::Playing(*generation) || playable.awaits_viewers() {
         return None;
     }
     let blob = if let Some(broadcast) = playable.broadcast(*generation) {

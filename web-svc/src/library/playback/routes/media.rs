@@ -12,7 +12,9 @@ use triton_api::{
     },
 };
 use triton_http::{ApiError, request::extract::Query};
-use triton_media::{EarlyTrack, Presentation, RenditionName, TextRendition, live::LiveFormat, small_poster};
+use triton_media::{
+    EarlyTrack, Presentation, RenditionName, TextRendition, live::LiveFormat, segment_number, small_poster,
+};
 use triton_metadata::store::Publication;
 use triton_records::{BroadcastRecord, CaptionRecord, Published, VideoRecord};
 
@@ -30,7 +32,7 @@ use crate::{
             self,
             presentation::{WhileEarly, wait_for_beginning},
         },
-        videos::{find, lifecycle::backlog},
+        videos::{demand, find, lifecycle::backlog},
     },
 };
 
@@ -195,6 +197,13 @@ pub(super) async fn file(
     let path = path.ok_or_else(|| ApiError::bad_request("Invalid URL: the generation or a name cannot be read."))?;
     if let Some(broadcast) = playable.broadcast(path.generation) {
         return live_media::file(&app, &playable, broadcast, (&path.rendition, &path.file), &uri, &headers).await;
+    }
+    if playable.awaits_viewers()
+        && playable.publication() == Publication::Playing(path.generation)
+        && segment_type(&path.rendition) == "video/mp4"
+        && let Some(number) = segment_number(&path.file)
+    {
+        Box::pin(demand::count_segment(&app, path.id, path.generation, number, &headers)).await;
     }
     if let Some(track) = EarlyTrack::of(&path.rendition) {
         return Box::pin(early_media::file(&app, &playable, (path.generation, track, &path.file), &headers)).await;

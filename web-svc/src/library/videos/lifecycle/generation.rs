@@ -4,7 +4,11 @@ use futures_util::future::try_join_all;
 use jiff::Timestamp;
 use triton_api::{
     Generation, ProblemType, Refusal, VideoId,
-    rest::{feature::Feature, job::JobState, video::VideoState},
+    rest::{
+        feature::Feature,
+        job::JobState,
+        video::{EncodeTime, VideoState},
+    },
 };
 use triton_http::{ApiError, error_chain};
 use triton_media::Plan;
@@ -66,9 +70,15 @@ pub(crate) async fn begin<E: CommitError>(
     let before = &Box::pin(with_unused_number::<E>(app, before, plan)).await?;
     let (id, next) = (before.id, before.next_generation());
     let conflict = || JournalError::Conflict { key: RecordKey::video(id).into() };
+    let mut completed = before.clone();
+    // The commit reports a refusal.
+    complete(&mut completed).ok();
+    // A worker that plans again may lack the flag.
+    let usual = if plan.is_deferred { EncodeTime::WhenWatched } else { app.encode };
+    let plan = &fitted(app, before, plan, completed.encode.unwrap_or(usual));
     let place = app.store.queue_place(before, Line::of(plan, is_bulk)).await?;
     let timeline = timelines::with_plan(app, before, planned_since).await;
-    write_jobs(app, id, &with_early_if_shown(app, before, plan), place, &timeline).await?;
+    write_jobs(app, id, plan, place, &timeline).await?;
     let queued = edit(app, id, |Stored { mut value, .. }| {
         let planned = complete(&mut value).and_then(|()| value.apply(Event::Planned(next), app.now()));
         std::future::ready(planned.map(|()| value).map_err(|_| E::from(conflict())))
@@ -106,17 +116,22 @@ async fn is_taken(app: &Library, id: VideoId, generation: Generation, plan: &Pla
     Ok(answers.contains(&true))
 }
 
-/// Adds the early renditions if viewers get the next generation while it is encoded.
-fn with_early_if_shown(app: &Library, before: &VideoRecord, plan: &Plan) -> Plan {
+/// Fits a plan to the storage and to the video. Only a generation that viewers get while it is encoded has early renditions, or
+/// waits for viewers.
+fn fitted(app: &Library, before: &VideoRecord, plan: &Plan, time: EncodeTime) -> Plan {
     let next = before.next_generation();
     let mut planned = before.clone();
     let is_shown = planned.apply(Event::Planned(next), app.now()).is_ok() && planned.may_grow(next);
-    let mut plan = Plan { early: None, ..plan.clone() };
+    let mut plan = Plan { early: None, is_deferred: false, ..plan.clone() };
     if let Some(copy) = &mut plan.copy {
         // A worker that plans again does not know the class.
         copy.is_stored_once &= !app.ring.has_class_for_originals();
     }
-    if is_shown && app.membership.require(Feature::EarlyRenditions).is_ok() { plan.with_early() } else { plan }
+    if !is_shown || app.membership.require(Feature::EarlyRenditions).is_err() {
+        return plan;
+    }
+    let may_wait = time == EncodeTime::WhenWatched && app.membership.require(Feature::CheapUploads).is_ok();
+    if may_wait { plan.with_early().deferred() } else { plan.with_early() }
 }
 
 /// Existing records are kept. If two processes with different settings do this at once, the first plan counts.
@@ -128,21 +143,30 @@ async fn write_jobs(
     timeline: &TimelineRecord,
 ) -> Result<(), JournalError> {
     let generation = timeline.generation;
-    let commit = async |change| match app.journal.commit(change).await {
-        Err(JournalError::Conflict { .. }) => Ok(()),
-        ended => ended.map(drop),
-    };
     let key = RecordKey::plan(id, generation);
     let change = Change::new().put(key.clone(), Expect::Absent, plan)?;
-    commit(change.put(RecordKey::timeline(id), Expect::Anything, timeline)?).await?;
+    commit_unless_present(app, change.put(RecordKey::timeline(id), Expect::Anything, timeline)?).await?;
     let plan = app.store.plan(id, generation).await.map_err(JournalError::Unavailable)?;
     let plan = plan.ok_or(JournalError::Conflict { key })?;
     let mut jobs = JobRecord::of_plan(id, generation, &plan, app.now());
     place.assign(&plan, &mut jobs);
+    add_jobs(app, &jobs).await
+}
+
+/// Writes jobs, unless an earlier call with the same list has done so.
+pub(crate) async fn add_jobs(app: &Library, jobs: &[JobRecord]) -> Result<(), JournalError> {
     for batch in jobs.chunks(CHANGE_OPS_MAX) {
-        commit(batch.iter().try_fold(Change::new(), |change, job| change.put(job.key(), Expect::Absent, job))?).await?;
+        let change = batch.iter().try_fold(Change::new(), |change, job| change.put(job.key(), Expect::Absent, job))?;
+        commit_unless_present(app, change).await?;
     }
     Ok(())
+}
+
+async fn commit_unless_present(app: &Library, change: Change) -> Result<(), JournalError> {
+    match app.journal.commit(change).await {
+        Err(JournalError::Conflict { .. }) => Ok(()),
+        ended => ended.map(drop),
+    }
 }
 
 /// Moves the jobs that let a waiting video play to the front of the queue.

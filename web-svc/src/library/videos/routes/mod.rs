@@ -22,6 +22,7 @@ pub(crate) fn routes() -> OpenApiRouter<Library> {
         .routes(routes!(video_routes::show))
         .routes(routes!(video_routes::edit))
         .routes(routes!(video_routes::restore))
+        .routes(routes!(video_routes::encode))
         .routes(routes!(posters::put, posters::delete))
         .routes(routes!(video_events::events))
         .routes(routes!(history_routes::put, history_routes::delete))

@@ -1,15 +1,16 @@
-//! Shows, edits and restores a video.
+//! Shows, edits and restores a video, and orders its qualities.
 
 use axum::{
     extract::State,
     response::{IntoResponse, Response},
 };
+use http::StatusCode;
 use triton_accounts::Identity;
 use triton_api::{
-    VideoId,
+    ProblemType, VideoId,
     rest::{
         editing::VersionQuery,
-        video::{ShowQuery, Video, VideoPatch, route},
+        video::{EncodeTime, ShowQuery, Video, VideoPatch, VideoState, route},
     },
 };
 use triton_http::{
@@ -125,4 +126,28 @@ pub(super) async fn restore(
     Authorized { permit, caller, .. }: Authorized<ManageDeleted>,
 ) -> Result<Tagged, ApiError> {
     tagged(&app, &caller, &lifecycle::apply(&app, &permit.into_manage(), Event::Undeleted).await?).await
+}
+
+/// Order all qualities of a video.
+///
+/// A video with `missing_qualities` gets them as if people had watched it. It stays `ready`, and plays meanwhile. For other videos,
+/// this only makes sure that their encoding never waits for viewers.
+#[utoipa::path(
+    post, path = route::ENCODING, tag = "videos", operation_id = "encodeVideo", params(("id" = VideoId, Path, description = "The id of the video.")),
+    responses(
+        (status = 202, description = "The qualities are ordered, or exist already.", body = Video),
+        (status = 404, description = "The video does not exist."),
+        (status = 409, description = "A form is still uploading the video, or its processing has failed."),
+    )
+)]
+pub(super) async fn encode(
+    State(app): State<Library>,
+    Authorized { permit, caller, video, .. }: Authorized<Manage>,
+) -> Result<(StatusCode, Tagged), ApiError> {
+    if video.value.state == VideoState::Failed {
+        let detail = "The video could not be processed. Process it again, or undo its last change.";
+        return Err(ApiError::new(ProblemType::Conflict, detail));
+    }
+    let video = lifecycle::apply(&app, &permit, Event::EncodeTimeChosen(EncodeTime::Always)).await?;
+    Ok((StatusCode::ACCEPTED, tagged(&app, &caller, &video).await?))
 }

@@ -21,7 +21,7 @@ use triton_http::{
 use crate::{
     library::{
         access::Playable,
-        videos::{self, not_found},
+        videos::{self, demand, not_found},
     },
     teaching::{Teaching, statistics::Reporter},
 };
@@ -60,6 +60,7 @@ pub(super) async fn report(
     }
     let reporter = caller.user_id().map_or(Reporter::Network(address.network()), Reporter::Person);
     app.reports.count(reporter, &video, &report, version?.0.generation, app.now()).await?;
+    demand::count_report(&app, &video, &report).await;
     // The audit log must not tell who has watched what.
     Ok((Extension(Unaudited), StatusCode::NO_CONTENT))
 }

@@ -17,7 +17,7 @@ use triton_http::{
     ApiError,
     request::extract::{Json, Path, Query},
 };
-use triton_media::{PEAK_INTERVAL_MS, Presentation};
+use triton_media::{EarlyTrack, INIT_FILE, PEAK_INTERVAL_MS, Presentation, segment_number};
 use triton_records::{CaptionRecord, Published, VideoRecord};
 
 use crate::{
@@ -29,6 +29,7 @@ use crate::{
         Library,
         access::{Authorized, Manage},
         playback::{
+            early_segments::{Wanted, rendition_with},
             generation_output::{CUES, SPRITE},
             presentation,
             routes::{media::segment_type, media_file::MediaFile},
@@ -154,6 +155,10 @@ pub(super) async fn media_file(
         let (_, presentation) = presentation_of(&app, &video.value).await?;
         let playlist = rendition.parse().ok().and_then(|name| presentation.hls_media(&name));
         return text(playlist.ok_or_else(no_file)?, HLS_TYPE, &headers);
+    }
+    if let Some(track) = EarlyTrack::of(&rendition) {
+        let number = if file == INIT_FILE { 1 } else { segment_number(&file).ok_or_else(no_file)? };
+        Box::pin(rendition_with(&app, Wanted { id: video.value.id, generation, track, number })).await?;
     }
     let key = VideoRecord::media_file(video.value.id, generation, &rendition, &file).ok_or_else(no_file)?;
     relay(&app, &key, meta(segment_type(&rendition)), &headers).await
