@@ -66,8 +66,8 @@ pub(crate) enum Command {
     /// Move content between nodes: plan, apply, spread, losses, status, pause, resume, abort
     #[command(subcommand)]
     Rebalance(RebalanceCommand),
-    /// Manage videos: list, show, upload, edit, cut, replace, files, download, share, timeline, retry, captions, poster,
-    /// statistics, delete, restore
+    /// Manage videos: list, show, upload, edit, cut, replace, files, download, share, timeline, encode, retry, captions,
+    /// poster, statistics, delete, restore
     #[command(subcommand)]
     Video(VideoCommand),
     /// Manage collections: list, show, create, edit, add, remove, order, share, hand-in, download, statistics,

@@ -18,6 +18,9 @@ const BLIND_SPOTS: &str = "Each node reports its machine. A node in a container 
                            machines on one computer stop together.";
 const UNOPTIMISED: &str =
     "not optimised, and so several times slower. Install the package, or use `PROFILE=release make run`";
+const ALWAYS: &str =
+    "always. An hour of video can take hours of processor time. For archives, `--encode when-watched` saves most of it";
+const WHEN_WATCHED: &str = "when watched. Until then, a video has one quality, no preview thumbnails and no searchable slides. Its first viewer may need a core";
 
 pub(crate) async fn run(session: &Session) -> Result<(), Failure> {
     let health = session.client.health().await.map_err(|error| match Failure::from(error) {
@@ -49,6 +52,7 @@ fn render(health: &Health) -> String {
         ("Storage", health.bucket.as_ref().map(|bucket| bucket.address.clone()).unwrap_or_default()),
         ("Space", health.bucket.as_ref().map_or_else(|| space(&health.space), bucket_usage)),
         ("Queue", queue(&health.queue)),
+        ("Encoding", if health.queue.encodes_when_watched { WHEN_WATCHED } else { ALWAYS }.to_owned()),
         ("Slides", health.slides.map(slides).unwrap_or_default()),
         ("Certificate", certificate.map(certificate_end).unwrap_or_default()),
         ("Authority", certificate.and_then(|own| own.authority_fingerprint.clone()).unwrap_or_default()),

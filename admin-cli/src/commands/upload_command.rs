@@ -6,7 +6,7 @@ use clap::Args;
 use jiff::Timestamp;
 use triton_api::{
     CollectionId, ProblemType,
-    rest::video::{Video, VideoState, Visibility},
+    rest::video::{EncodeTime, Video, VideoState, Visibility},
 };
 use triton_client::{ClientError, UploadDetails, UploadTarget};
 
@@ -44,6 +44,9 @@ pub(crate) struct UploadCommand {
     /// End the access of their audience at this time. A day alone means its end
     #[arg(long, value_name = "TIME", value_parser = quantities::end_time)]
     available_until: Option<Timestamp>,
+    /// The time at which the videos get all qualities. `when-watched` saves most of the processor time [default: as the server is set]
+    #[arg(long, value_name = "always|when-watched", value_parser = EncodeTime::parse)]
+    encode: Option<EncodeTime>,
     /// Return as soon as the upload is complete
     #[arg(long)]
     no_wait: bool,
@@ -60,6 +63,7 @@ pub(crate) async fn run(session: &Session, command: UploadCommand) -> Result<(),
     }
     let details = UploadDetails {
         is_bulk: false,
+        encode: command.encode,
         title,
         description: None,
         visibility: visibility.map(Visibility::from),

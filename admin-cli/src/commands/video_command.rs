@@ -107,6 +107,12 @@ pub(crate) enum VideoCommand {
         #[arg(value_parser = quantities::id::<VideoId>)]
         id: VideoId,
     },
+    /// Order all qualities of a video whose encoding waits for viewers
+    Encode {
+        /// The video
+        #[arg(value_parser = quantities::id::<VideoId>)]
+        id: VideoId,
+    },
     /// Process a failed video again
     Retry {
         /// The video
@@ -267,6 +273,10 @@ pub(crate) async fn run(session: &Session, command: VideoCommand) -> Result<(), 
             session.output.show(&video, |video| render(session, video))
         }
         VideoCommand::Timeline { id } => timeline_command::run(session, id).await,
+        VideoCommand::Encode { id } => {
+            let video = session.client.encode(id).await?;
+            session.output.show(&video, |video| render(session, video))
+        }
         VideoCommand::Retry { id } => {
             let video = session.client.retry(id).await?;
             session.output.show(&video, |video| render(session, video))
@@ -362,7 +372,7 @@ pub(crate) fn render_list(videos: &[Video]) -> String {
             state(video),
             video.duration_ms.map(clock).unwrap_or_default(),
             bytes(video.original_bytes),
-            video.renditions.first().map(|rendition| rendition.name.clone()).unwrap_or_default(),
+            best_quality(video),
             video.created_at.strftime("%F %R").to_string(),
         ];
         table::add(&mut rows, cells.into_iter().chain(optional.iter().map(|(_, cell)| cell(video))));
@@ -406,6 +416,13 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         .iter()
         .map(|rendition| format!("{} ({} kb/s)", rendition.name, rendition.bitrate_bps / 1000))
         .collect();
+    let missing = video.missing_qualities.map(|missing| {
+        if missing.ordered {
+            "are being encoded"
+        } else {
+            "follow when people watch it, or after `tritonctl video encode`"
+        }
+    });
     // Only the original has the location.
     let notices = video.notices.iter().filter(|notice| video.allow_download || notice.kind != kind::LOCATION);
     let time = |time: Option<Timestamp>| time.map(quantities::utc).unwrap_or_default();
@@ -423,6 +440,7 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         ("Original", bytes(video.original_bytes)),
         ("New file", video.files.as_ref().and_then(|files| files.replacement.clone()).unwrap_or_default()),
         ("Qualities", renditions.join(", ")),
+        ("Others", missing.unwrap_or_default().to_owned()),
         ("Transcript", video.transcription.as_ref().map(transcribe_command::describe).unwrap_or_default()),
         ("Audience", who_can_watch(video.audience.as_ref())),
         ("Visibility", enum_name(&video.visibility)),
@@ -443,4 +461,11 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         ("DASH", playback(|playback| &playback.dash)),
         ("HLS", playback(|playback| &playback.hls)),
     ])
+}
+
+fn best_quality(video: &Video) -> String {
+    if video.missing_qualities.is_some_and(|missing| missing.on_request) {
+        return "on request".to_owned();
+    }
+    video.renditions.first().map(|rendition| rendition.name.clone()).unwrap_or_default()
 }

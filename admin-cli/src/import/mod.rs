@@ -17,7 +17,10 @@ use std::{
 };
 
 use clap::Args;
-use triton_api::{Language, rest::video::Visibility};
+use triton_api::{
+    Language,
+    rest::video::{EncodeTime, Visibility},
+};
 
 use self::{
     by_table::{address_list::AddressList, template},
@@ -40,6 +43,9 @@ pub(crate) struct ImportArguments {
     /// The language of captions whose name has none, such as en or pt-BR [default: unknown]
     #[arg(long, value_parser = quantities::id::<Language>)]
     language: Option<Language>,
+    /// The time at which the videos get all qualities. `when-watched` saves most of the processor time [default: as the server is set]
+    #[arg(long, value_name = "always|when-watched", value_parser = EncodeTime::parse)]
+    encode: Option<EncodeTime>,
     /// In a dry run, write the videos into this new CSV table. Fill in owners and groups, and then import the table
     #[arg(long, value_name = "FILE", requires = "dry_run")]
     write_table: Option<PathBuf>,
@@ -59,11 +65,11 @@ pub(crate) struct ImportArguments {
 
 pub(crate) async fn run(session: &Session, arguments: ImportArguments) -> Result<(), Failure> {
     let language = arguments.language.clone().unwrap_or_else(Language::undetermined);
-    let defaults = Defaults { visibility: Visibility::from(arguments.visibility), language };
+    let defaults = Defaults { visibility: Visibility::from(arguments.visibility), language, encode: arguments.encode };
     if arguments.watch {
         return watch::run(session, &arguments.paths, Duration::from_secs(arguments.settle_seconds), &defaults).await;
     }
-    let report = Report { dry_run: arguments.dry_run, ..Report::default() };
+    let report = Report { dry_run: arguments.dry_run, encode: arguments.encode, ..Report::default() };
     match arguments.paths.as_slice() {
         [path] if by_table::is_table(path) => import_table(session, path, &arguments, &defaults, report).await,
         _ => import_files(session, &arguments, &defaults, report).await,

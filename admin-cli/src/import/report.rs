@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use serde::Serialize;
 use triton_api::{
     CollectionId, Language, VideoId,
-    rest::video::{Audience, Video, Visibility},
+    rest::video::{Audience, EncodeTime, Video, Visibility},
 };
 
 use super::plan::{PlannedVideo, Remark, Remarks};
@@ -20,6 +20,9 @@ const NOTED_SOURCES_MAX: usize = 30;
 #[derive(Debug, Default, Serialize)]
 pub(super) struct Report {
     pub(super) dry_run: bool,
+    /// The value of `--encode`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) encode: Option<EncodeTime>,
     pub(super) videos: Vec<VideoLine>,
     pub(super) collections: Vec<CollectionLine>,
     /// The number of videos from earlier runs of a table that have got their owner, audience or collection now.

@@ -19,7 +19,7 @@ use std::{
 use serde_json::Value;
 use triton_api::{
     Language,
-    rest::video::{DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX, Visibility},
+    rest::video::{DESCRIPTION_CHARS_MAX, EncodeTime, TITLE_CHARS_MAX, Visibility},
 };
 use unicode_normalization::UnicodeNormalization as _;
 
@@ -35,6 +35,7 @@ use super::{
 pub struct Defaults {
     pub visibility: Visibility,
     pub language: Language,
+    pub encode: Option<EncodeTime>,
 }
 
 pub fn plan(files: Vec<SourceFile>, defaults: &Defaults, remarks: &mut Remarks) -> Plan {

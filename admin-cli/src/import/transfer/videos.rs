@@ -138,6 +138,7 @@ impl Transfer<'_> {
             tags: planned.tags.clone(),
             recorded_at: planned.recorded_at.filter(|_| planned.recorded_in.is_none() || !self.can_manage),
             is_bulk: true,
+            encode: self.report.encode,
             ..UploadDetails::default()
         }
     }

@@ -93,7 +93,7 @@ pub(super) async fn run(
 impl Watch<'_> {
     /// Lists the folders, and imports what is due. Returns the number of files.
     async fn scan(&mut self, folders: &[PathBuf], pause: Duration) -> Result<usize, Failure> {
-        let mut report = Report::default();
+        let mut report = Report { encode: self.defaults.encode, ..Report::default() };
         let found = files::find(folders, &mut report.remarks)?;
         let count = found.len();
         let has_news = self.settling.record(&found, pause);

@@ -228,7 +228,10 @@ pub struct VideoQueue {
     pub processing: u64,
     /// The number of videos that wait for their processing.
     pub waiting: u64,
-    /// The oldest few videos of each of these groups, in this order.
+    /// True if this web service runs with `--encode when-watched`.
+    #[serde(default)]
+    pub encodes_when_watched: bool,
+    /// The oldest few failed, processing and waiting videos, in this order.
     pub videos: Vec<QueuedVideo>,
 }
 

@@ -15,7 +15,7 @@ use triton_api::{
     rest::{
         editing, library,
         upload::{OFFSET_OCTET_STREAM, TUS_VERSION, header, route},
-        video::{self, Video, Visibility},
+        video::{self, EncodeTime, Video, Visibility},
     },
 };
 
@@ -45,6 +45,8 @@ pub struct UploadDetails {
     pub available_until: Option<Timestamp>,
     /// True if its encoding gives way to other uploads.
     pub is_bulk: bool,
+    /// The time at which it gets all its qualities.
+    pub encode: Option<EncodeTime>,
 }
 
 impl UploadDetails {
@@ -89,8 +91,12 @@ impl UploadTarget<'_> {
     }
 
     /// The query of the request, with its `?`. Older servers ignore it, but would refuse an unknown field.
-    pub fn query(self) -> &'static str {
-        if matches!(self, Self::NewVideo(details) if details.is_bulk) { "?bulk=true" } else { "" }
+    pub fn query(self) -> String {
+        let Self::NewVideo(details) = self else { return String::new() };
+        let bulk = details.is_bulk.then(|| "bulk=true".to_owned());
+        let pairs: Vec<_> =
+            bulk.into_iter().chain(details.encode.map(|time| format!("encode={}", time.name()))).collect();
+        if pairs.is_empty() { String::new() } else { format!("?{}", pairs.join("&")) }
     }
 
     /// The video whose file is replaced.

@@ -164,6 +164,12 @@ impl WebClient {
         self.caller.json(&url, self.caller.request(Method::POST, &url).timeout(CHECK_TIMEOUT)).await
     }
 
+    /// Orders the qualities that a video lacks.
+    pub async fn encode(&self, id: VideoId) -> Result<Video, ClientError> {
+        let url = format!("{}{}", self.origin, video_path(video::route::ENCODING, id));
+        self.caller.json(&url, self.caller.request(Method::POST, &url).timeout(ANSWER_TIMEOUT)).await
+    }
+
     /// Deletes a video. It can be restored for 30 days.
     pub async fn delete(&self, id: VideoId) -> Result<(), ClientError> {
         self.send_delete(&video_path(video::route::VIDEO, id)).await

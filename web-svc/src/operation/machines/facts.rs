@@ -3,7 +3,7 @@
 use serde::{Deserialize, de::DeserializeOwned};
 use triton_api::rest::{
     health::{QueuedVideo, VideoQueue},
-    video::VideoState,
+    video::{EncodeTime, VideoState},
 };
 use triton_cluster::Cluster;
 use triton_http::ApiError;
@@ -99,6 +99,7 @@ async fn queue(app: &Operations) -> Result<VideoQueue, ApiError> {
         failed: app.store.count_videos_in_state(VideoState::Failed).await?,
         processing: app.store.count_videos_in_state(VideoState::Processing).await?.saturating_sub(broadcasts as u64),
         waiting: app.store.count_videos_in_state(VideoState::Queued).await?,
+        encodes_when_watched: app.encode == EncodeTime::WhenWatched,
         videos,
     })
 }

@@ -51,7 +51,7 @@ fn plan_of_path(entries: &[Entry], argument: &str) -> (Plan, String) {
     }
     let mut remarks = Remarks::default();
     let found = files::list(&[root.join(argument)], &mut remarks).unwrap();
-    let defaults = Defaults { visibility: Visibility::Public, language: Language::undetermined() };
+    let defaults = Defaults { visibility: Visibility::Public, language: Language::undetermined(), encode: None };
     let plan = formats::plan(found, &defaults, &mut remarks);
     let lines: Vec<String> = remarks.0.iter().map(|remark| format!("{}: {}", remark.source, remark.reason)).collect();
     (plan, lines.join("\n"))

@@ -26,7 +26,7 @@ fn read(table: impl AsRef<[u8]>) -> (Vec<PlannedRow>, String) {
     let path = dir.path().join("videos.csv");
     fs::write(&path, table).unwrap();
     let mut remarks = Remarks::default();
-    let defaults = Defaults { visibility: Visibility::Public, language: Language::undetermined() };
+    let defaults = Defaults { visibility: Visibility::Public, language: Language::undetermined(), encode: None };
     match by_table::read(&path, &defaults, &mut remarks) {
         Ok(table) => (table.rows, serde_json::to_string(&remarks).unwrap()),
         Err(failure) => (Vec::new(), format!("{failure:?}")),
