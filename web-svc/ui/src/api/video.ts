@@ -145,3 +145,8 @@ export function generationOf(video: Video): number | undefined {
 
 /** The version that each element has loaded. The page can already know a newer one, such as the recording of a broadcast. */
 export const loadedGenerations: WeakMap<HTMLMediaElement, number | undefined> = new WeakMap();
+
+/** Returns true if all segments of the video exist. Otherwise, the server encodes them while people wait. */
+export function isEncoded({ state, missing_qualities }: Video): boolean {
+  return state === 'ready' && !missing_qualities?.on_request;
+}

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chooseRung, rungInstead } from '../../src/video/player/adaptation/choice';
+import { chooseRung, rungInstead, segmentLength_s } from '../../src/video/player/adaptation/choice';
 import { Download } from '../../src/video/player/adaptation/download';
 import { firstRate_bps, rememberedText } from '../../src/video/player/adaptation/first-rate';
 import { Throughput } from '../../src/video/player/adaptation/throughput';
@@ -42,6 +42,17 @@ describe('the choice of a quality', () => {
 
   it('does not take the short buffer of a broadcast for a slow line', () => {
     expect(chosen(240, 3500, 2, 1)).toBe(720);
+  });
+
+  it('is more modest if the viewer has to wait for a long segment', () => {
+    expect(chosen(240, 20_000, 0, 10)).toBe(720);
+    expect(chosen(240, 20_000, 10, 10)).toBe(1080);
+  });
+
+  it('learns the length of long segments from the manifest', () => {
+    const manifest = (ticks: number) => `<SegmentTemplate timescale="30000"><SegmentTimeline><S t="0" d="${ticks}" r="2"/><S d="9"/>`;
+    expect([45_000, 300_000].map(manifest).map(segmentLength_s)).toEqual([4, 10]);
+    expect(segmentLength_s('#EXTM3U')).toBe(4);
   });
 
   it('is the lowest one if none fits', () => {

@@ -169,6 +169,11 @@
       {#if loaded}<div class="pending"><loaded.default {video} {watched} /></div>{/if}
     {/await}
   {/if}
+  {#if video.missing_qualities && video.can_manage && video.state === 'ready'}
+    {#await loadOrExplain(() => import('../../video/status/MissingQualities.svelte')) then loaded}
+      {#if loaded}<div class="pending"><loaded.default {video} {watched} /></div>{/if}
+    {/await}
+  {/if}
   {#await release then loaded}
     {#if loaded}<loaded.default {video} onChange={(changed) => watched.replace(changed)} />{/if}
   {/await}

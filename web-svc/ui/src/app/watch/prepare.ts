@@ -1,7 +1,7 @@
 /** Loads the beginning of a video when somebody is about to open it, so that it plays at once. */
 
 import { getVideo, whenVideoChanges, type TaggedVideo } from '../../api/client';
-import type { Video } from '../../api/video';
+import { isEncoded, type Video } from '../../api/video';
 import { launch } from '../../utilities/routing/launch';
 import { cutPath, editPath, parseRoute, type Route } from '../../utilities/routing/route';
 import { session } from '../../api/session.svelte';
@@ -114,7 +114,7 @@ function loadCode(): Promise<typeof import('../../video/player/engine')> {
 async function loadBeginning(tagged: Promise<TaggedVideo>, start_s: number | undefined): Promise<PreparedPlayer | null> {
   const [{ preparePlayer }, { video }] = await Promise.all([loadCode(), tagged]);
   // The beginning of a growing video would be out of date soon.
-  if (!video.playback || video.state !== 'ready') return null;
+  if (!video.playback || !isEncoded(video)) return null;
   return preparePlayer({ ...video.playback, complete: true, start_s: startOf(video, start_s) });
 }
 

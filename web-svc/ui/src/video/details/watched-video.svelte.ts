@@ -167,9 +167,9 @@ export class WatchedVideo {
     if (left_ms > 0 && left_ms < END_WAIT_MAX_MS) this.#endTimer = setTimeout(() => void this.renew(), left_ms + END_SLACK_MS);
   }
 
-  /** The events end when the video is ready. After that, the page polls while captions are being created. */
+  /** The events end when the video is ready. After that, the page polls while captions or further qualities are being created. */
   #follow(video: Video): void {
-    if (!isActive(video) && !isTranscribing(video)) return this.#stopFollowing();
+    if (!isActive(video) && !isTranscribing(video) && !video.missing_qualities?.ordered) return this.#stopFollowing();
     // Events do not name the collection of a loan.
     const isPolling = !isActive(video) || Boolean(video.loan);
     if (isPolling !== this.#isPolling) this.#stopFollowing();

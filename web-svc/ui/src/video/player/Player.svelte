@@ -2,7 +2,7 @@
   import { Play, VolumeX } from 'lucide';
   import { onMount, tick, untrack } from 'svelte';
   import { captionName } from '../../api/captions/caption-names';
-  import { thumbnailUrl, type Playback, type Video } from '../../api/video';
+  import { isEncoded, thumbnailUrl, type Playback, type Video } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
   import { formatLeft } from '../../utilities/format';
   import { singleKeys } from '../../utilities/keyboard/single-keys.svelte';
@@ -82,7 +82,7 @@
     start_s,
     autoplay,
     prepared,
-    source: () => ({ ...playback, duration_s: total_s, complete: video.state === 'ready', live: isLive }),
+    source: () => ({ ...playback, duration_s: total_s, complete: isEncoded(video), live: isLive }),
     onMissing,
   });
   loader.silenced = muted;

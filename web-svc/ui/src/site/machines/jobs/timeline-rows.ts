@@ -29,6 +29,8 @@ const NAMES: Record<string, () => string> = {
   finalize: m.machines_timeline_finalize,
   extra: () => `${m.machines_timeline_chunk()} (AV1)`,
   'finalize-extra': () => `${m.machines_timeline_finalize()} (AV1)`,
+  deferred: m.machines_timeline_chunk,
+  'finalize-deferred': m.machines_timeline_finalize,
   speech: m.machines_timeline_speech,
   slides: m.machines_timeline_slides,
 };

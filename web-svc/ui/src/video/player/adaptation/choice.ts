@@ -29,6 +29,9 @@ const SHARES = [
 ] as const;
 /** The present quality may take this much more, so that the picture does not change with every segment. */
 const STAYING_FACTOR = 1.1;
+/** The usual length of a segment, and the longest first one of a video whose keyframes are close. */
+export const SEGMENT_S = 4;
+const FIRST_SEGMENT_MAX_S = 6;
 
 /** A younger download says little about its speed. */
 const JUDGED_AFTER_S = 0.6;
@@ -38,12 +41,21 @@ const SLOW_SEGMENTS = 1.5;
 /** A new request needs a new connection, so it must save at least this time. */
 const SAVED_MIN_S = 0.5;
 
+/** The segments of a copied video can be long, because they follow the keyframes of its original. The video comes first in a manifest. */
+export function segmentLength_s(manifest: string): number {
+  const [, timescale, ticks] = /timescale="(\d+)"[^]*?<S [^>]*\bd="(\d+)"/.exec(manifest) ?? [];
+  const first_s = Number(ticks) / Number(timescale);
+  return first_s > FIRST_SEGMENT_MAX_S ? first_s : SEGMENT_S;
+}
+
 /** `rungs` begins with the lowest one. Returns undefined only if it is empty. */
 export function chooseRung<T extends Rung>(rungs: T[], present: Rung | undefined, situation: Situation): T | undefined {
   const budget_bps = (situation.line_bps / situation.speed) * shareOfLine(situation.buffered_s / situation.segment_s);
+  // A long segment has to arrive as a whole before the buffer ends.
+  const stretch = Math.max(1, situation.segment_s / Math.max(SEGMENT_S, situation.buffered_s));
   const fits = (rung: T): boolean => {
     const isUpgrade = !present || rung.video_bps > present.video_bps;
-    return rung.video_bps + rung.audio_bps <= budget_bps * (isUpgrade ? 1 : STAYING_FACTOR);
+    return rung.video_bps * stretch + rung.audio_bps <= budget_bps * (isUpgrade ? 1 : STAYING_FACTOR);
   };
   return rungs.filter(fits).at(-1) ?? rungs[0];
 }

@@ -8,7 +8,6 @@ import { lineRate_bps, progressOf } from './line';
 import type { Size } from './useful-sizes';
 import type { VideoSegments } from './video-segments';
 
-const SEGMENT_S = 4;
 const LIVE_SEGMENT_S = 1;
 const CHECK_MS = 250;
 const LATE_CHECK_MS = 1.5 * CHECK_MS;
@@ -166,7 +165,7 @@ export class QualityManager implements shaka.extern.AbrManager {
   }
 
   #situation(): Situation {
-    const segment_s = this.#player.isLive() ? LIVE_SEGMENT_S : SEGMENT_S;
+    const segment_s = this.#player.isLive() ? LIVE_SEGMENT_S : this.#segments.length_s;
     return { line_bps: lineRate_bps(), speed: this.#speed, buffered_s: this.#buffered_s(), segment_s };
   }
 

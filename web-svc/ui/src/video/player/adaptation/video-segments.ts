@@ -1,7 +1,8 @@
 /** Observes the video segments that one player loads. */
 
-import type shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
+import shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
 import { isEarlySegment } from '../early/mixed-ladder';
+import { SEGMENT_S, segmentLength_s } from './choice';
 import { FadingRatio } from './throughput';
 
 const HALF_LIFE_S = 12;
@@ -13,6 +14,8 @@ export class VideoSegments {
   request: shaka.extern.Request | null = null;
   /** The time in the video at which its segment begins. */
   start_s = 0;
+  /** The typical length of a segment. */
+  length_s = SEGMENT_S;
   readonly #shareOfPeak = new FadingRatio(HALF_LIFE_S);
 
   constructor(network: shaka.net.NetworkingEngine | null) {
@@ -22,7 +25,10 @@ export class VideoSegments {
       this.request = request.uris.some(isEarlySegment) ? null : request;
       this.start_s = context.segment.getStartTime();
     });
-    network?.registerResponseFilter((_type, response, context) => {
+    network?.registerResponseFilter((type, response, context) => {
+      if (type === shaka.net.NetworkingEngine.RequestType.MANIFEST) {
+        this.length_s = segmentLength_s(shaka.util.StringUtils.fromUTF8(response.data));
+      }
       const { segment, stream } = context ?? {};
       if (!segment || stream?.type !== 'video' || !stream.bandwidth || isEarlySegment(response.originalUri)) return;
       const duration_s = segment.getEndTime() - segment.getStartTime();

@@ -1,7 +1,7 @@
 /** Requests the manifest and the first segments while the player's code still loads. The browser's cache keeps the segments for it. */
 
-import type { Playback, Video } from '../../../api/video';
-import { chooseRung } from '../adaptation/choice';
+import { isEncoded, type Playback, type Video } from '../../../api/video';
+import { chooseRung, segmentLength_s } from '../adaptation/choice';
 import { guessedRate_bps, usefulHere } from '../adaptation/clues';
 import { throughCache } from './media-cache';
 
@@ -21,7 +21,7 @@ export function requestFirstFiles(loading: Promise<{ video: Video }>, startOf: (
   if (!('MediaSource' in window || 'ManagedMediaSource' in window)) return;
   // The beginning of a growing video would be out of date soon.
   requested = loading
-    .then(({ video }) => (video.playback && video.state === 'ready' ? request(video.playback, startOf(video)) : undefined))
+    .then(({ video }) => (video.playback && isEncoded(video) ? request(video.playback, startOf(video)) : undefined))
     .catch(() => undefined);
 }
 
@@ -36,7 +36,7 @@ async function request({ dash, media_url }: Playback, start_s: number): Promise<
   setTimeout(() => manifests.delete(dash), KEPT_MS);
   const text = await loading;
   if (!text) return;
-  for (const file of firstFilesIn(new DOMParser().parseFromString(text, 'text/xml'), start_s)) {
+  for (const file of firstFilesIn(text, start_s)) {
     fetch(throughCache(new URL(file, new URL(dash, location.href)).href, media_url), { signal: unwanted.signal })
       .then((response) => response.arrayBuffer())
       .catch(() => undefined);
@@ -68,7 +68,8 @@ export function takeManifest(address: string): Promise<string | null> | undefine
   return manifest;
 }
 
-function firstFilesIn(mpd: Document, start_s: number): string[] {
+function firstFilesIn(manifest: string, start_s: number): string[] {
+  const mpd = new DOMParser().parseFromString(manifest, 'text/xml');
   const [audio] = tracksOf(mpd, 'audio');
   const rungs = tracksOf(mpd, 'video').map((track) => ({
     track,
@@ -78,7 +79,8 @@ function firstFilesIn(mpd: Document, start_s: number): string[] {
     height: numberOf(track, 'height'),
   }));
   rungs.sort((a, b) => a.video_bps - b.video_bps);
-  const video = chooseRung(usefulHere(rungs), undefined, { line_bps: guessedRate_bps(), speed: 1, buffered_s: 0, segment_s: 1 })?.track;
+  const situation = { line_bps: guessedRate_bps(), speed: 1, buffered_s: 0, segment_s: segmentLength_s(manifest) };
+  const video = chooseRung(usefulHere(rungs), undefined, situation)?.track;
   quality = video?.id ?? '';
   const folder = mpd.querySelector('Period > BaseURL')?.textContent ?? '';
   return [video, audio].flatMap((track) =>
