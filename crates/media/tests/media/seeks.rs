@@ -56,6 +56,17 @@ async fn stream_that_states_its_parameters_only_once_is_read_in_order() {
 }
 
 #[tokio::test]
+async fn recording_that_has_lost_its_index_gets_a_coarse_one() {
+    let bench = TestBench::start().await;
+    make(&bench.path("whole.mkv"), &numbered("5", 310, "64:32"), X264);
+    let file = std::fs::read(bench.path("whole.mkv")).unwrap();
+    let index = file.windows(4).rposition(|id| id == [0x1C, 0x53, 0xBB, 0x6B]).unwrap();
+    std::fs::write(bench.path("crashed.mkv"), &file[..index]).unwrap();
+    assert!(bench.probe("whole.mkv").await.unwrap().video.entry_points.is_none());
+    assert!(bench.probe("crashed.mkv").await.unwrap().video.entry_points.is_some());
+}
+
+#[tokio::test]
 async fn late_chunk_of_a_recording_without_an_index_does_not_need_the_part_before() {
     let bench = TestBench::start().await;
     make(&bench.path("a.mkv"), &numbered("25", 1600, "64:32"), &format!("{X264} -live 1"));
