@@ -11,7 +11,7 @@ use crate::{
 const FULL: &str = "720p 480p 360p 240p";
 const QUIET: &str = "720p 360p";
 const FRAMES: u32 = 350;
-/// The keyframes are too far apart for passthrough.
+/// The keyframes are ten seconds apart.
 const EDITOR: &str = "-c:v libx264 -preset superfast -g 250";
 /// A screen recorder pads its frames to reach the bit rate. With several threads, each run would give other pictures.
 const RECORDER: &str = "-c:v libx264 -preset ultrafast -g 25 -b:v 2M -maxrate 2M -bufsize 2M -nal-hrd cbr -threads 1";
@@ -68,7 +68,7 @@ fn assert_exact_with_one_keyframe_per_segment(published: &Published) {
 #[tokio::test]
 async fn lecture_keeps_every_frame_in_two_rungs_with_one_keyframe_per_segment() {
     let bench = TestBench::with_default_preset().await;
-    make_lecture(&bench, "a.mp4", FRAMES, "null", EDITOR);
+    make_lecture(&bench, "a.mp4", FRAMES, "null", &format!("{EDITOR} -x264-params open-gop=1"));
     let plan = plan(&bench, "a.mp4").await;
     assert_eq!((names(&plan).as_str(), plan.has_passthrough), (QUIET, false));
     assert_exact_with_one_keyframe_per_segment(&bench.publish_plan("a.mp4", plan).await);

@@ -85,7 +85,8 @@ async fn screen_without_its_repeated_pictures_is_cut_exactly() {
     // A small number at the very edge changes every 17 frames.
     let slide =
         "-f lavfi -i testsrc2=s=640x360:r=25,trim=end_frame=1,loop=407:1,setpts=N".split(' ').map(str::to_owned);
-    let options = "-filter_complex overlay -c:v libx264 -preset veryfast -g 500 -sc_threshold 0";
+    // The pixel format rules out passthrough.
+    let options = "-filter_complex overlay -c:v libx264 -preset veryfast -g 500 -sc_threshold 0 -pix_fmt yuv444p";
     make(&clip, &[slide.collect(), numbered("25/17", 24, "64:16")].concat(), options);
     let video = EditedVideo::upload(&Caller::anonymous(&web.origin), dir, &clip).await;
     let shown = |file: &str| frame_numbers_through(file, "fps=25,crop=64:16:0:0");

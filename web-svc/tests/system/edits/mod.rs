@@ -2,7 +2,7 @@
 #![allow(clippy::single_range_in_vec_init, reason = "lists of kept parts often have one entry")]
 
 mod behind_cache;
-mod edited_video;
+pub(super) mod edited_video;
 mod exact_cuts;
 mod hidden_parts;
 mod older_metadata;

@@ -2,6 +2,8 @@
 
 mod audio_files;
 mod av1_renditions;
+pub(super) mod copied_videos;
+mod deferred_videos;
 mod early_renditions;
 mod file_details;
 mod lifecycle;

@@ -1,7 +1,7 @@
 //! `--originals-storage-class` with uploads and moves.
 
 use super::s3_fixture::{Fixture, assert_original, expect, stop};
-use crate::{MIB, NO_ENCODING};
+use crate::{MIB, NO_ENCODING, READY_DEADLINE, system::pipeline::copied_videos::copied_clip};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn moved_and_uploaded_originals_get_the_class_but_partial_uploads_do_not() {
@@ -35,6 +35,18 @@ async fn moved_and_uploaded_originals_get_the_class_but_partial_uploads_do_not()
         .body(vec![0; 200_000]);
     assert_eq!(partial.send().await.unwrap().headers()["upload-offset"], "200000");
     assert_eq!(objects_in_class(&fixture), 3);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn copy_of_an_original_with_a_class_is_stored_whole() {
+    let Some(fixture) = Fixture::start().await else { return };
+    let web = fixture.web("s3://bucket/videos", &["--originals-storage-class", "STANDARD_IA"]).await;
+    let dir = tempfile::tempdir().unwrap();
+    let id = web.upload(&copied_clip(dir.path())).await.id;
+    web.ready(id, READY_DEADLINE).await;
+    let served = reqwest::get(format!("{}/media/{id}/1/240p/seg-00002.m4s", web.origin)).await.unwrap();
+    let listing = String::from_utf8(fixture.s3.request("GET", "?list-type=2", b"").unwrap()).unwrap();
+    assert!(listing.contains(&format!("<Size>{}<", served.bytes().await.unwrap().len())), "{listing}");
 }
 
 fn objects_in_class(fixture: &Fixture) -> usize {

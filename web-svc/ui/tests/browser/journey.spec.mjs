@@ -8,8 +8,8 @@ import { expectPlayer } from './support/playback.mjs';
 
 const HOSTS = ['127.0.0.2', '127.0.0.3', '127.0.0.4'];
 const TITLE = 'Sports day';
-/** Three segments in each rendition. */
-const CLIP = { seconds: 7, fps: 10 };
+/** Three segments in each rendition. The best one is a copy, which the nodes store as excerpts of the original. */
+const CLIP = { seconds: 7, fps: 10, gop: 15 };
 
 test('an upload through the page plays to its end after a storage node was killed', async ({ installation, openSession }) => {
   test.slow();

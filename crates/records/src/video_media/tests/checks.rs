@@ -1,9 +1,12 @@
 //! The guarantees that hold after every step.
 
-use triton_api::{VideoId, rest::video::VideoState};
+use triton_api::{
+    VideoId,
+    rest::video::{EncodeTime, VideoState},
+};
 
 use super::world::{World, word, words};
-use crate::{BlobSet, BroadcastRecord, Download};
+use crate::{BlobSet, BroadcastRecord, Download, Event};
 
 impl World {
     pub(super) fn check(&self) {
@@ -100,8 +103,9 @@ impl World {
             let retry = self.plan();
             self.deliver(retry);
         }
-        // Two generations with three steps each, and two pieces each of speech and of slides.
-        for _ in 0..10 {
+        self.commit(Event::EncodeTimeChosen(EncodeTime::Always), Vec::new());
+        // Two generations with three steps each, a deferred ladder, and two pieces each of speech and of slides.
+        for _ in 0..11 {
             if self.work() {
                 self.check();
             }
@@ -111,6 +115,7 @@ impl World {
             (VideoState::Ready, None),
             "the work does not end"
         );
+        assert_eq!(self.video.missing_qualities(), None, "the ordered ladder does not come");
         assert_eq!(self.keeps_sound[&self.video.generation], self.video.original.keeps_sound, "the wrong sound plays");
         assert_eq!(self.video.shown_slides().is_some(), self.video.slides.is_some() && !self.video.slides_hidden);
     }

@@ -17,7 +17,7 @@ use self::world::World;
 use super::Event;
 
 const STEPS: usize = 40;
-const KINDS_OF_EVENTS: usize = 38;
+const KINDS_OF_EVENTS: usize = 41;
 
 /// A new kind of event gets the next number here. The test then fails until a step commits it.
 fn kind(event: &Event<'_>) -> usize {
@@ -60,6 +60,9 @@ fn kind(event: &Event<'_>) -> usize {
         Event::VersionCaptioned(..) => 35,
         Event::VersionDescribed(..) => 36,
         Event::GenerationTaken(..) => 37,
+        Event::EncodeTimeChosen(..) => 38,
+        Event::Completed(..) => 39,
+        Event::DeferredFailed(..) => 40,
     }
 }
 

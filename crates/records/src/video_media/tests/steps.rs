@@ -8,21 +8,21 @@ use triton_api::{
     Generation, VideoId,
     rest::{
         file_notice::{FileNotice, kind},
-        video::{FailureCause, VideoState},
+        video::{EncodeTime, FailureCause, VideoState},
     },
 };
 
 use super::world::{PART_MS, WHOLE, World, parts, ranges, set_of, word};
 use crate::{
-    BlobSet, BroadcastEvent, CaptionRecord, DeckRecord, Event, JobRules, MovedCaptions, Occasion, Original, Published,
-    SlidesRecord, TranscriptionRecord, VideoRecord, Work, video::caption_record::tests::caption,
+    BlobSet, BroadcastEvent, CaptionRecord, DeckRecord, Deferred, Event, JobRules, MovedCaptions, Occasion, Original,
+    Published, SlidesRecord, TranscriptionRecord, VideoRecord, Work, video::caption_record::tests::caption,
 };
 
 /// A result of work, which knows only the state at its beginning.
 #[derive(Debug, Clone)]
 pub(super) enum Outcome {
     Plain(Event<'static>),
-    Encoded(Generation, u8),
+    Encoded(Generation, u8, Option<Deferred>),
     Heard(Generation, TranscriptionRecord, String),
     Read(SlidesRecord, String),
     Frame(VideoId, u64),
@@ -143,6 +143,7 @@ impl World {
             19..22 => Event::SlidesQueued { is_requested: true },
             22 => Event::SlidesHidden(!self.video.slides_hidden),
             _ if self.video.deleted_at.is_some() => Event::Undeleted,
+            _ if self.video.awaits_viewers() && self.rng.random() => Event::EncodeTimeChosen(EncodeTime::Always),
             _ => Event::Deleted,
         };
         self.commit(event, blobs);
@@ -194,7 +195,11 @@ impl World {
                 let beginning = Published { growing_since, is_early, ..published(generation, WHOLE) };
                 self.report(Outcome::Plain(Event::Grown(beginning.clone())));
                 self.outcomes.push(Outcome::Plain(Event::Extended(generation, beginning.renditions)));
-                Outcome::Encoded(generation, set)
+                let may_wait = self.video.may_grow(generation) && self.video.encode.is_none();
+                Outcome::Encoded(generation, set, self.deferred.filter(|_| may_wait))
+            }
+            (VideoState::Ready, _) if self.has_job(JobRules::FINALIZE_DEFERRED) => {
+                Outcome::Plain(Event::Completed(Published { deferred: None, ..self.video.published.clone().unwrap() }))
             }
             (VideoState::Ready, _) if self.has_job(JobRules::SPEECH) => {
                 let mut transcription = self.video.transcription.clone().unwrap();
@@ -216,6 +221,9 @@ impl World {
     }
 
     fn fail_or_retry(&mut self) {
+        if self.video.missing_qualities().is_some() && self.rng.random() {
+            return self.report(Outcome::Plain(Event::DeferredFailed(self.video.generation)));
+        }
         if self.rng.random_ratio(1, 8) {
             return self.report(Outcome::Plain(Event::GenerationTaken(self.video.next_generation())));
         }
@@ -253,7 +261,7 @@ impl World {
                 let blob = (BlobSet::Caption(record.file.clone()), text);
                 self.commit(Event::Transcribed(generation, transcription, Some(vec![record])), vec![blob]);
             }
-            Outcome::Encoded(generation, set) => {
+            Outcome::Encoded(generation, set, deferred) => {
                 let moves = set != WHOLE || self.video.playing_version().has_gaps();
                 let (captions, blobs) = if moves { self.move_captions(set) } else { Default::default() };
                 if let Some(next) = self.truth.replacement {
@@ -262,7 +270,7 @@ impl World {
                 }
                 let kind = if self.keeps_sound[&generation] { kind::SOUND_AS_RECORDED } else { kind::SOUND_RAISED };
                 let notices = vec![FileNotice::new(kind, "")];
-                let complete = Published { notices, ..published(generation, set) };
+                let complete = Published { notices, deferred, ..published(generation, set) };
                 let is_committed = self.commit(Event::Encoded(complete, ranges(set), captions), blobs);
                 if is_committed && self.video.state == VideoState::Ready {
                     self.truth.playing = self.truth.replacement.take().unwrap_or(self.truth.playing);

@@ -10,7 +10,7 @@ use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
 use triton_api::{Generation, VideoId, rest::editing::TimeRange};
 
 use super::{disasters::Saved, kind, open_pages::OpenPage, steps::Outcome};
-use crate::{BlobSet, Event, JobRecord, VideoRecord};
+use crate::{BlobSet, Deferred, Event, JobRecord, VideoRecord};
 
 pub(super) const PART_MS: u64 = 2000;
 /// A set of parts has one bit for each.
@@ -72,6 +72,8 @@ pub(super) struct Storage {
 pub(super) struct World {
     pub(super) rng: StdRng,
     pub(super) has_faults: bool,
+    /// The kind of the generations that wait for viewers, if the site has any.
+    pub(super) deferred: Option<Deferred>,
     pub(super) now: Timestamp,
     pub(super) video: VideoRecord,
     pub(super) truth: Truth,
@@ -102,6 +104,9 @@ impl World {
         let mut world = Self {
             rng: StdRng::seed_from_u64(seed),
             has_faults: false,
+            deferred: seed
+                .is_multiple_of(3)
+                .then_some(Deferred { is_on_request: !seed.is_multiple_of(9), has_failed: false }),
             now,
             video: VideoRecord::uploading(id, None, "a.mp4", now),
             truth: Truth { playing: id, replacement: None, files: BTreeMap::new(), is_guessed: false },

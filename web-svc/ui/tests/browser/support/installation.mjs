@@ -45,9 +45,9 @@ export function removeFolder(folder) {
 }
 
 /** The default size is the smallest usual one with two qualities. Few frames save time in the encoder and in the browser. */
-export async function makeClip(file, { seconds, size = '512x288', fps = 10, hasSound = true }) {
+export async function makeClip(file, { seconds, size = '512x288', fps = 10, hasSound = true, gop = 250 }) {
   const sources = [`testsrc2=size=${size}:rate=${fps}`, ...(hasSound ? ['sine'] : [])].flatMap((source) => ['-f', 'lavfi', '-i', source]);
-  await run('ffmpeg', ['-v', 'error', '-y', ...sources, '-t', String(seconds), '-preset', 'ultrafast', file]);
+  await run('ffmpeg', ['-v', 'error', '-y', ...sources, '-t', String(seconds), '-preset', 'ultrafast', '-g', String(gop), file]);
 }
 
 export class Installation {
