@@ -1,5 +1,6 @@
 //! The figures of the report by topic, each with its method and its target.
 
+mod archive;
 mod engines;
 pub(crate) mod upkeep;
 
@@ -53,6 +54,8 @@ pub(crate) const TOPICS: &[Topic] = &[
     LIVE_COSTS,
     AUDIENCE,
     LECTURES,
+    archive::UNWATCHED,
+    archive::COPIED,
     QUEUE,
     SLIDES,
     SPEECH,

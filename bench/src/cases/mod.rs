@@ -85,6 +85,12 @@ pub(crate) const CASES: &[Case] = &[
         what: "a lecture and camera footage, beside --ladder full",
         run: lecture::beside_full_ladder,
     },
+    Case {
+        name: "archive",
+        what: "100 unwatched videos, beside PeerTube's rules",
+        run: lecture::archive::hundred_videos,
+    },
+    Case { name: "copied", what: "segments from an original, and stored ones", run: lecture::archive::copied_segments },
     Case { name: "job-choice", what: "the next of 1,000 and of 100,000 waiting jobs", run: job_choice::hundredfold },
     Case {
         name: "player",

@@ -1,5 +1,6 @@
 //! Compares the default ladder with `--ladder full`, for a lecture and for camera footage.
 
+pub(super) mod archive;
 pub(super) mod slide_text;
 mod sources;
 mod yardsticks;

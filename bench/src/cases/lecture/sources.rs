@@ -9,13 +9,15 @@ use triton_testkit::clips;
 
 pub(super) const LECTURE_SECONDS: u32 = 64;
 pub(super) const SHORT_SECONDS: u32 = 16;
+/// Open groups of pictures rule out passthrough.
+const ENCODED: &str = "-crf 20 -x264-params open-gop=1";
 const SLIDE_SECONDS: u32 = 16;
 const WORDS: &str = "the of a replica quorum writes reads node fails leader log entry commit follower term election \
                      timeout majority is when each and must before state machine applies client request";
 
-/// A lecture as an editor exports it. Its keyframes are too far apart for passthrough.
+/// A lecture that has to be encoded.
 pub(super) fn lecture(dir: &Path) -> anyhow::Result<PathBuf> {
-    Ok(generate(&dir.join("lecture.mp4"), &slides()?, LECTURE_SECONDS, "-crf 20"))
+    Ok(generate(&dir.join("lecture.mp4"), &slides()?, LECTURE_SECONDS, ENCODED))
 }
 
 /// The lecture as a screen recorder writes it: with a constant bit rate, and without an index of frame sizes.
@@ -26,15 +28,15 @@ pub(super) fn recorded_lecture(dir: &Path) -> anyhow::Result<PathBuf> {
 
 /// The slides alone, as the recording of a meeting has them.
 pub(super) fn shared_screen(dir: &Path) -> anyhow::Result<PathBuf> {
-    Ok(generate(&dir.join("screen.mp4"), &still_slides()?, LECTURE_SECONDS, "-crf 20"))
+    Ok(generate(&dir.join("screen.mp4"), &still_slides()?, LECTURE_SECONDS, ENCODED))
 }
 
 /// A camera that moves over a detailed scene.
 pub(super) fn camera(dir: &Path) -> PathBuf {
-    generate(&dir.join("camera.mp4"), &moving_picture(1920, 1080), SHORT_SECONDS, "-crf 20")
+    generate(&dir.join("camera.mp4"), &moving_picture(1920, 1080), SHORT_SECONDS, ENCODED)
 }
 
-fn generate(file: &Path, picture: &str, seconds: u32, options: &str) -> PathBuf {
+pub(super) fn generate(file: &Path, picture: &str, seconds: u32, options: &str) -> PathBuf {
     let rest = format!(
         "-f lavfi -i anoisesrc=c=pink:a=0.1:seed=1 -t {seconds} -c:a aac -c:v libx264 -preset veryfast {options}"
     );
@@ -44,7 +46,7 @@ fn generate(file: &Path, picture: &str, seconds: u32, options: &str) -> PathBuf 
 }
 
 /// Slides with a title and twelve lines of small text.
-fn still_slides() -> anyhow::Result<String> {
+pub(super) fn still_slides() -> anyhow::Result<String> {
     let words: Vec<&str> = WORDS.split(' ').collect();
     let mut text = (0_usize..).map(|at| words[(at * at / 7 + at * 5) % words.len()]);
     let mut line = |count: usize| text.by_ref().take(count).collect::<Vec<_>>().join(" ");
@@ -59,7 +61,7 @@ fn still_slides() -> anyhow::Result<String> {
 }
 
 /// The slides with a pointer that never rests, and a camera picture in a corner.
-fn slides() -> anyhow::Result<String> {
+pub(super) fn slides() -> anyhow::Result<String> {
     let graph = still_slides()?;
     Ok(format!(
         "{graph}[slides];color=red:s=16x16:r=30[pointer];{}[camera];\
@@ -69,7 +71,7 @@ fn slides() -> anyhow::Result<String> {
 }
 
 /// A swaying view of a still picture, with the noise of a sensor.
-fn moving_picture(width: u32, height: u32) -> String {
+pub(super) fn moving_picture(width: u32, height: u32) -> String {
     format!(
         "mandelbrot=s={}x{}:r=30:maxiter=200,trim=end_frame=1,format=yuv420p,noise=c0s=30,gblur=sigma=1.5,loop=-1:1,\
          crop={width}:{height}:(iw-ow)*(1+sin(t)/2)/2:(ih-oh)*(1+sin(1.7*t)/3)/2,noise=c0s=4:c0f=t",

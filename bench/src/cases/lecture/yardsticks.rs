@@ -21,6 +21,11 @@ pub(super) fn peertube_seconds(clip: &Path) -> anyhow::Result<f64> {
     cpu_seconds(|| run(ffmpeg(clip).args(PEERTUBE_OPTIONS.split_whitespace())))
 }
 
+/// For a source that `PeerTube` only puts into another container.
+pub(super) fn copy_seconds(clip: &Path) -> anyhow::Result<f64> {
+    cpu_seconds(|| run(ffmpeg(clip).args("-c copy -f null -".split(' '))))
+}
+
 fn cpu_seconds(work: impl FnOnce() -> anyhow::Result<()>) -> anyhow::Result<f64> {
     let before = ended_children_cpu_time(std::process::id())?;
     work()?;
