@@ -73,7 +73,7 @@ impl Plan {
     /// The number of frames in each segment of the early video.
     pub(crate) fn early_frames(&self) -> Vec<u32> {
         if self.copy.is_some() {
-            return self.top_segments();
+            return self.video_segments();
         }
         let fps = self.info.video.frame_rate.fps();
         self.grid.segments().into_iter().flat_map(|frames| divide(frames, fps)).collect()

@@ -28,10 +28,9 @@ impl Presentation {
 
     /// The ladder and the audio of a plan, with estimates for the values that only the encoder knows.
     pub fn planned(generation: Generation, plan: &Plan) -> Self {
-        // Early segments can stand in only for segments that are at least as long. Deferred rungs may never exist.
-        let count =
-            if plan.has_long_copy() || (plan.is_deferred && plan.has_passthrough) { 1 } else { plan.rungs.len() };
-        let frames = plan.top_segments();
+        // Deferred rungs may never exist.
+        let count = if plan.is_deferred && plan.has_passthrough { 1 } else { plan.rungs.len() };
+        let frames = plan.video_segments();
         let video = plan.rungs.iter().take(count).map(|rung| planned_video(plan, rung, codecs_of(rung), &frames));
         let audio = planned_audio(plan, |position| RenditionName::audio(position.into()));
         Self::of_whole_tracks(generation, video.collect(), audio)

@@ -271,7 +271,7 @@ fn video_set(renditions: &[&VideoRendition], id: usize) -> Option<AdaptationSet>
     (!renditions.is_empty()).then(|| AdaptationSet {
         content_type: "video",
         mime_type: "video/mp4",
-        segment_alignment: Some(!matches!(renditions, [top, next, ..] if top.track.is_divided_by(&next.track))),
+        segment_alignment: Some(true),
         start_with_sap: Some(1),
         representations: renditions.iter().map(representation).collect(),
         ..AdaptationSet::of(id)

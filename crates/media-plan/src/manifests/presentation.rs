@@ -138,10 +138,8 @@ impl Presentation {
         {
             track.drop_after_gap();
         }
-        let has_long_top = matches!(&video[..], [top, next, ..] if top.track.is_divided_by(&next.track));
-        let aligned = &mut video[usize::from(has_long_top)..];
-        let common = aligned.iter().map(|rendition| rendition.track.segments.len()).min().unwrap_or(0);
-        for rendition in aligned {
+        let common = video.iter().map(|rendition| rendition.track.segments.len()).min().unwrap_or(0);
+        for rendition in &mut video {
             rendition.track.segments.truncate(common);
         }
         if growth == Growth::Complete
@@ -175,7 +173,7 @@ impl Presentation {
     /// Prepares the playlists of a growing video for all segments that its plan will add.
     #[must_use]
     pub fn expecting(self, plan: &Plan) -> Self {
-        let frames = plan.top_segments().into_iter().max();
+        let frames = plan.video_segments().into_iter().max();
         let seconds = plan.info.video.frame_rate.seconds(frames.unwrap_or(0).into());
         let planned = Duration::try_from_secs_f64(seconds).unwrap_or_default();
         Self { longest_segment: self.longest_segment.max(planned), ..self }
@@ -278,12 +276,6 @@ impl Track {
     /// The sum of all durations.
     pub fn duration_ticks(&self) -> u64 {
         self.segments.iter().map(|segment| segment.duration_ticks).sum()
-    }
-
-    /// Returns true if another video track has a boundary inside of one of these segments.
-    pub(crate) fn is_divided_by(&self, other: &Self) -> bool {
-        let before_last = other.segments.split_last().map_or(&[][..], |(_, others)| others);
-        self.segments.iter().zip(before_last).any(|(own, other)| own.duration_ticks > other.duration_ticks)
     }
 
     /// The duration in seconds.

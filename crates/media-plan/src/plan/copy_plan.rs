@@ -1,7 +1,7 @@
 //! The segments of a top rung that keeps the source's frames. Pure.
 //!
-//! They can only begin at the source's keyframes, which may be half a minute apart. The other renditions and the audio divide such
-//! segments, so that viewers on slow lines wait no longer.
+//! They can only begin at the source's keyframes, which may be half a minute apart. The grid divides such segments for the audio.
+//! All video renditions keep them: if a player changes to a segment that began before its position, Chrome freezes the picture.
 
 use serde::{Deserialize, Serialize};
 
@@ -33,7 +33,7 @@ impl Plan {
         self.copy = Some(copy);
     }
 
-    /// Returns true if the passthrough has longer segments than the other renditions.
+    /// Returns true if the video has longer segments than the grid.
     pub fn has_long_copy(&self) -> bool {
         self.copy.as_ref().is_some_and(|copy| !copy.starts.is_empty())
     }
@@ -43,21 +43,21 @@ impl Plan {
         self.copy.as_ref().is_some_and(|copy| copy.is_stored_once)
     }
 
-    /// The number of frames in each segment of the top rung.
-    pub fn top_segments(&self) -> Vec<u32> {
+    /// The number of frames in each segment of the video.
+    pub fn video_segments(&self) -> Vec<u32> {
         match &self.copy {
             Some(copy) if self.has_long_copy() => Grid::from_boundaries(&copy.starts, self.grid.frames()).segments(),
             _ => self.grid.segments(),
         }
     }
 
-    /// The frames of a chunk of the grid, in the segments of the top rung.
-    pub fn top_chunk(&self, chunk: &Chunk) -> Chunk {
+    /// The frames of a chunk of the grid, in the segments of the video.
+    pub fn video_chunk(&self, chunk: &Chunk) -> Chunk {
         let Some(copy) = self.copy.as_ref().filter(|_| self.has_long_copy()) else { return chunk.clone() };
         let position = |frame: u64| copy.starts.partition_point(|start| *start < frame);
         let positions = position(chunk.start_frame)..position(chunk.start_frame + chunk.frames());
         let first_segment = u32::try_from(positions.start + 1).unwrap_or(u32::MAX);
-        let segments = self.top_segments().get(positions).unwrap_or_default().to_vec();
+        let segments = self.video_segments().get(positions).unwrap_or_default().to_vec();
         Chunk { first_segment, segments, ..*chunk }
     }
 }
@@ -81,7 +81,7 @@ mod tests {
     fn long_segments_are_divided_and_begin_with_a_short_one() {
         let plan = copied(&[250, 250, 100]);
         assert_eq!(plan.grid.segments(), [45, 102, 103, 125, 125, 100]);
-        assert_eq!(plan.top_segments(), [250, 250, 100]);
+        assert_eq!(plan.video_segments(), [250, 250, 100]);
     }
 
     #[test]
@@ -97,7 +97,7 @@ mod tests {
             let plan = copied(&lengths);
             let mut found: Vec<u64> = Vec::new();
             for chunk in &plan.grid.chunks {
-                let top = plan.top_chunk(chunk);
+                let top = plan.video_chunk(chunk);
                 prop_assert_eq!(top.frames(), chunk.frames());
                 prop_assert_eq!(top.first_segment as usize, found.len() + 1);
                 found.extend(top.segments.into_iter().map(u64::from));

@@ -10,9 +10,9 @@ use triton_api::{
 };
 
 use super::grid::divided;
-use crate::{FrameRate, Grid, Plan, Presentation, RenditionName};
+use crate::{FrameRate, Grid, Plan, Presentation, RenditionName, Track};
 
-/// Only a passthrough has longer segments. A cut encodes it anew, and so can divide them.
+/// Only a video with a passthrough has longer segments. A cut divides them, and so encodes all renditions anew.
 const COPIED_SECONDS_MAX: f64 = 12.0;
 
 /// The part of a plan that describes its cuts. The grid of such a plan counts the frames that remain.
@@ -61,7 +61,9 @@ impl Plan {
         let grid = grid(&runs(&keep, &boundaries), rate);
         // Encoded frames do not fit the init segment of a passthrough rendition.
         let encoded = self.encoded_rungs().iter().chain(&self.extra).map(|rung| rung.name.clone());
-        let copied = encoded.filter(|name| uncut.video().iter().any(|one| one.track.name == *name)).collect();
+        let has_same_segments = |track: &Track| track.segments.len() + 1 == boundaries.len();
+        let tracks = || uncut.video().iter().map(|one| &one.track).filter(|track| has_same_segments(track));
+        let copied = encoded.filter(|name| tracks().any(|track| track.name == *name)).collect();
         let cut = Some(CutPlan { keep, uncut: uncut.generation, copied });
         Ok(Self { grid, has_passthrough: false, copy: None, is_deferred: false, cut, ..self }.with_affordable_chunks())
     }

@@ -22,7 +22,7 @@ const TAIL_SEGMENTS: usize = 24;
 const TAIL_CHUNK_SEGMENTS: usize = 4;
 /// If each of this many chunks reads from the start, they decode the source four and a half times together.
 const FEW_CHUNKS_MAX: usize = 8;
-/// Longer segments of a passthrough are divided for the other renditions.
+/// Longer segments of a passthrough are divided for the audio.
 const UNDIVIDED_SECONDS_MAX: f64 = 6.0;
 
 /// The segments of a video, grouped into the chunks in which they are encoded.

@@ -38,7 +38,7 @@ pub struct Plan {
     /// The early video, if viewers get the early renditions while the others are encoded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub early: Option<Rung>,
-    /// The segments and chunks of all video renditions, except a passthrough with longer segments.
+    /// The segments and chunks of all renditions. With a [`CopyPlan`], the segments of the video can be longer.
     pub grid: Grid,
     /// True if the first rung is a copy of the source's own bitstream. The grid then follows the source's keyframes.
     #[serde(default, rename = "copies_top")]

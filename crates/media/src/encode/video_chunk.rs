@@ -5,7 +5,7 @@ use std::{path::Path, time::Duration};
 
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
-use triton_media_plan::{Grid, Plan};
+use triton_media_plan::{Chunk, Grid, Plan};
 
 use super::{
     chunk_attempts::{Attempt, attempts, first_frame},
@@ -56,9 +56,9 @@ impl Pipeline {
         progress: impl Fn(f32) + Send + Sync,
         cancel: &CancellationToken,
     ) -> Result<Encoded, PipelineError> {
-        let (task, directory) = prepare(plan, chunk_index, Encoder::X264, work_dir)?;
+        let (chunk, directory) = prepare(plan, chunk_index, work_dir)?;
+        let task = EncodeTask { plan, chunk: &chunk, encoder: Encoder::X264, rungs: Encoder::X264.rungs(plan) };
         let copied = if plan.has_passthrough {
-            let chunk = plan.top_chunk(task.chunk);
             let copying = self.copy_top_rendition(plan, &chunk, source, directory.path());
             // Cancel safe: the files are removed together with their directory.
             tokio::select! {
@@ -105,7 +105,8 @@ impl Pipeline {
                 "this worker's ffmpeg has no libsvtav1 encoder, which the AV1 renditions need".to_owned(),
             ));
         }
-        let (task, directory) = prepare(plan, chunk_index, Encoder::SvtAv1, work_dir)?;
+        let (chunk, directory) = prepare(plan, chunk_index, work_dir)?;
+        let task = EncodeTask { plan, chunk: &chunk, encoder: Encoder::SvtAv1, rungs: Encoder::SvtAv1.rungs(plan) };
         self.encode_rungs(task, source, directory, &progress, cancel).await
     }
 
@@ -246,17 +247,11 @@ fn may_work_from_further_back(error: &RunError) -> bool {
 }
 
 /// Looks up the chunk and creates a directory for its files.
-fn prepare<'a>(
-    plan: &'a Plan,
-    chunk_index: u32,
-    encoder: Encoder,
-    work_dir: &Path,
-) -> Result<(EncodeTask<'a>, TempDir), PipelineError> {
+fn prepare(plan: &Plan, chunk_index: u32, work_dir: &Path) -> Result<(Chunk, TempDir), PipelineError> {
     let operation = format!("encode chunk {chunk_index}");
     let chunk = plan.chunk(chunk_index);
     let chunk = chunk.ok_or_else(|| PipelineError::transient(&*operation, "the plan has no such chunk"))?;
-    let task = EncodeTask { plan, chunk, encoder, rungs: encoder.rungs(plan) };
-    Ok((task, private_directory(&operation, work_dir)?))
+    Ok((plan.video_chunk(chunk), private_directory(&operation, work_dir)?))
 }
 
 /// The file that ffmpeg writes one rung to, relative to its working directory.

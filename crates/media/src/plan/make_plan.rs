@@ -61,10 +61,7 @@ impl Pipeline {
         } else if let Some(peak_bps) = peak_bps {
             plan.prune_below_passthrough(peak_bps);
         }
-        // AV1 needs a rendition of the ladder with the same segments.
-        plan.extra.clear();
-        let has_grid_rung = !plan.has_long_copy() || plan.rungs.len() > 1;
-        Ok(if self.settings.av1 && has_grid_rung { plan.with_extra() } else { plan })
+        Ok(if self.settings.av1 { plan.with_extra() } else { plan })
     }
 
     /// Plans a probed source without reading it: the full ladder, and every rendition is encoded.

@@ -87,14 +87,14 @@ async fn passthrough_rendition_plays_from_both_manifests_with_audio() {
 }
 
 #[tokio::test]
-async fn distant_keyframes_give_long_segments_only_to_the_passthrough() {
+async fn distant_keyframes_give_all_video_renditions_long_segments() {
     let bench = TestBench::with_default_preset().await;
     let published = publish_passthrough(&bench, "a.mp4", "10", 330, &format!("{H264} -g 300 -sc_threshold 0")).await;
     let longest_seconds = |position: usize| {
         let track = &published.video[position];
         track.segments.iter().map(|segment| segment.duration_ticks).max().unwrap() / u64::from(track.timescale)
     };
-    assert_eq!([longest_seconds(0), longest_seconds(1)], [30, 4]);
+    assert_eq!([longest_seconds(0), longest_seconds(1)], [30, 30]);
     let (info, source) = (bench.probe("a.mp4").await.unwrap(), bench.server.source("a.mp4"));
     let earlier = bench.pipeline.with_earlier_filters().plan(info, &source, &CancellationToken::new()).await;
     assert!(!earlier.unwrap().has_passthrough, "workers of 0.5.0 cannot copy it");
