@@ -58,7 +58,8 @@ pub(crate) fn hundred_videos(bench: &Bench) -> anyhow::Result<Outcome> {
 }
 
 fn kinds(dir: &Path) -> anyhow::Result<Vec<Kind>> {
-    let (lecture, camera) = (sources::slides()?, sources::moving_picture(1920, 1080));
+    let lecture = sources::slides()?;
+    let camera = sources::moving_picture(1920, 1080);
     let hevc = "-c:v libx265 -preset ultrafast -x265-params log-level=none -g 60 -b:v 8M";
     let kinds = [
         ("meeting.mp4", 40, true, &sources::still_slides()?, "-crf 28 -g 900"),

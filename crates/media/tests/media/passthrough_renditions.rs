@@ -95,7 +95,8 @@ async fn distant_keyframes_give_all_video_renditions_long_segments() {
         track.segments.iter().map(|segment| segment.duration_ticks).max().unwrap() / u64::from(track.timescale)
     };
     assert_eq!([longest_seconds(0), longest_seconds(1)], [30, 30]);
-    let (info, source) = (bench.probe("a.mp4").await.unwrap(), bench.server.source("a.mp4"));
+    let info = bench.probe("a.mp4").await.unwrap();
+    let source = bench.server.source("a.mp4");
     let earlier = bench.pipeline.with_earlier_filters().plan(info, &source, &CancellationToken::new()).await;
     assert!(!earlier.unwrap().has_passthrough, "workers of 0.5.0 cannot copy it");
 }

@@ -127,7 +127,8 @@ async fn copy_is_hidden_by_a_cut_and_a_new_file_and_returns_unchanged() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn backup_with_renditions_restores_the_same_copy() {
-    let (old, new, backups) = (TestApp::start(&[]).await, TestApp::start(&[]).await, Backups::in_directory());
+    let (old, new) = (TestApp::start(&[]).await, TestApp::start(&[]).await);
+    let backups = Backups::in_directory();
     let video = copied_video(&old).await;
     backups.run(&old, "create --renditions", 0);
     assert!(!backups.run(&new, "restore", 0).contains("again"));

@@ -169,7 +169,8 @@ async fn restored_videos_still_wait_for_viewers_and_can_be_completed() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn ladder_that_finds_damaged_frames_replaces_the_copy() {
-    let (web, dir) = (TestApp::start(WHEN_WATCHED).await, tempfile::tempdir().unwrap());
+    let web = TestApp::start(WHEN_WATCHED).await;
+    let dir = tempfile::tempdir().unwrap();
     let clip = copied_clip(dir.path());
     let mut bytes = fs::read(&clip).unwrap();
     // The first frame is a keyframe of many kilobytes.
