@@ -4,35 +4,32 @@
 
 use std::{
     collections::BTreeMap,
-    sync::{Arc, Mutex, MutexGuard},
+    sync::{
+        Arc, Mutex, MutexGuard,
+        atomic::{AtomicBool, Ordering},
+    },
     time::Duration,
 };
 
 use bytes::Bytes;
-use futures_util::future::join_all;
 use moka::future::Cache;
 use tokio::time::{Instant, timeout};
 use triton_api::VideoId;
-use triton_media::{
-    LiveEdge,
-    live::{LiveFormat, Place},
-    poster_size,
-};
+use triton_media::{LiveEdge, live::LiveFormat, poster_size};
 use triton_records::BroadcastRecord;
 
 use super::{
     edge_follower::{EdgeFollower, Newest},
-    stored_segments::{SLICE_BYTES_MAX, count_segments, read_place},
+    edge_search::look,
+    stored_segments::SLICE_BYTES_MAX,
     viewer_count::ViewerCount,
 };
 use crate::{base::lock, library::Library};
 
 /// A DASH manifest tells players the time, so it must not grow old while segments fail to arrive.
 const MANIFEST_AGE_MAX: Duration = Duration::from_secs(2);
-const STORAGE_WAIT_MAX: Duration = Duration::from_secs(2);
-const PREFETCH_WAIT_MAX: Duration = Duration::from_millis(250);
-/// Fewer viewers may not want every rendition.
-const PREFETCH_VIEWERS_MIN: u32 = 20;
+/// Three target durations, after which HLS players expect an answer.
+const WAIT_MAX: Duration = Duration::from_secs(3);
 const POSTER_AGE_MAX: Duration = Duration::from_secs(30);
 /// The number of broadcasts whose playlists are kept, and the time for which they stay without a viewer.
 const AUDIENCES_MAX: u64 = 256;
@@ -54,11 +51,20 @@ impl Audiences {
     pub(crate) async fn viewer_count(&self, id: VideoId) -> u32 {
         self.0.get(&id).await.map_or(0, |audience| audience.viewers().total())
     }
+
+    /// Call it after this process has stored a segment. Its own viewers then get that sooner.
+    pub(crate) async fn note_segment(&self, id: VideoId) {
+        if let Some(audience) = self.0.get(&id).await {
+            audience.follower.hurry();
+        }
+    }
 }
 
 pub(crate) struct Audience {
     id: VideoId,
     follower: EdgeFollower,
+    /// True if the newest segment is a filler. On slow storage, this is known a little after the segment.
+    pub(super) is_in_gap: AtomicBool,
     state: tokio::sync::Mutex<State>,
     /// The latest attempt to make a poster, and its time.
     poster: tokio::sync::Mutex<Option<(Instant, Option<Bytes>)>>,
@@ -97,7 +103,14 @@ pub(crate) enum PlaylistForm {
 impl Audience {
     fn new(id: VideoId) -> Self {
         let (state, poster) = (tokio::sync::Mutex::default(), tokio::sync::Mutex::default());
-        Self { id, follower: EdgeFollower::default(), state, poster, viewers: Mutex::default() }
+        Self {
+            id,
+            follower: EdgeFollower::default(),
+            is_in_gap: AtomicBool::new(false),
+            state,
+            poster,
+            viewers: Mutex::default(),
+        }
     }
 
     /// The DASH manifest and its tag. It is built once per segment, however many viewers ask.
@@ -141,6 +154,11 @@ impl Audience {
         edge.segments
     }
 
+    /// Returns when viewers can get this segment, when the broadcast is over, or after a few seconds.
+    pub(crate) async fn wait_for(&self, app: &Library, number: u32) {
+        timeout(WAIT_MAX, self.newest(app, number)).await.ok();
+    }
+
     /// A recent frame as a JPEG picture.
     pub(crate) async fn poster(&self, app: &Library, broadcast: &BroadcastRecord) -> Option<Bytes> {
         let mut known = self.poster.lock().await;
@@ -178,44 +196,19 @@ impl Audience {
         if broadcast.is_over() {
             return (LiveEdge { segments: reached, started_at, is_over: true }, false);
         }
+        let newest = self.newest(app, 0).await;
+        let edge = LiveEdge { segments: newest.segments.max(reached), started_at, is_over: false };
+        (edge, self.is_in_gap.load(Ordering::Relaxed))
+    }
+
+    async fn newest(&self, app: &Library, wanted: u32) -> Newest {
         let id = self.id;
         let new_look = || {
             let app = app.clone();
             move |last| look(app.clone(), id, last)
         };
-        let newest = self.follower.newest(&app.tasks, &app.shutdown, new_look).await;
-        (LiveEdge { segments: newest.segments.max(reached), started_at, is_over: false }, newest.is_filler)
+        self.follower.newest(wanted, &app.tasks, &app.shutdown, new_look).await
     }
-}
-
-/// Without the storage, viewers get the segments that are known.
-async fn look(app: Library, id: VideoId, last: Newest) -> Newest {
-    let broadcast = app.store.media_state(id).await.ok().and_then(|state| state.broadcast);
-    let Some(broadcast) = broadcast.filter(|broadcast| !broadcast.is_over()) else { return last };
-    let mut segments = last.segments.max(broadcast.reached().segments);
-    if broadcast.stop.is_none() {
-        timeout(STORAGE_WAIT_MAX, count_segments(&app.ring, id, &broadcast, &mut segments)).await.ok();
-    }
-    if segments == last.segments {
-        return last;
-    }
-    let (place, _) = tokio::join!(
-        timeout(STORAGE_WAIT_MAX, read_place(&app, id, &broadcast, segments)),
-        timeout(PREFETCH_WAIT_MAX, prefetch(&app, id, &broadcast, segments)),
-    );
-    Newest { segments, is_filler: matches!(place, Ok(Ok(Place { is_filler: true, .. }))) }
-}
-
-/// Otherwise, a crowd would wait for the first read, and each of its requests would pass the router.
-async fn prefetch(app: &Library, id: VideoId, broadcast: &BroadcastRecord, number: u32) {
-    if app.audiences.of(id).await.viewers().total() < PREFETCH_VIEWERS_MIN {
-        return;
-    }
-    let rungs = broadcast.format.iter().flat_map(|format| &format.rungs);
-    let keys: Vec<_> = rungs.filter_map(|rung| broadcast.segment(id, rung.name.as_str(), number)).collect();
-    let reads: Vec<_> = keys.iter().map(|key| app.hot_cache.get(key)).collect();
-    // The requests of viewers report a failure.
-    join_all(reads).await;
 }
 
 /// RFC 1952, without a name or a time.

@@ -2,5 +2,6 @@
 
 pub(crate) mod audience;
 pub mod edge_follower;
+mod edge_search;
 pub(crate) mod stored_segments;
 pub mod viewer_count;

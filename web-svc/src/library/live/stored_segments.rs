@@ -60,6 +60,19 @@ pub(crate) async fn count_segments(
     count(ring, known, |before| broadcast.segment(id, audio.as_str(), before + 1)).await
 }
 
+/// Like [`count_segments`], but with one call, which finds at most one segment.
+pub(crate) async fn count_next_segment(
+    ring: &Ring,
+    id: VideoId,
+    broadcast: &BroadcastRecord,
+    known: &mut u32,
+) -> Result<(), RingError> {
+    if let Some(key) = broadcast.segment(id, LiveFormat::audio().as_str(), *known + 1) {
+        *known += u32::from(ring.written_bytes(&key).await?.is_some());
+    }
+    Ok(())
+}
+
 /// Raises `known` to the number of blobs in a series that is stored in order. `key` counts from 0.
 ///
 /// # Cancel safety

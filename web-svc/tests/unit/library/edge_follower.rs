@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use web_svc::{
     base::lock,
@@ -16,7 +16,7 @@ async fn segments(follower: &EdgeFollower, tasks: &TaskTracker) -> u32 {
         sleep(Duration::from_millis(300)).await;
         Newest { segments: last.segments + 1, ..last }
     };
-    follower.newest(tasks, &CancellationToken::new(), || look).await.segments
+    follower.newest(0, tasks, &CancellationToken::new(), || look).await.segments
 }
 
 #[tokio::test(start_paused = true)]
@@ -37,6 +37,24 @@ async fn storage_rests_until_a_viewer_returns() {
     segments(&follower, &tasks).await;
     sleep(2 * IDLE_MAX).await;
     assert!(tasks.is_empty());
-    let known = lock(&follower.0).newest.segments;
+    let known = lock(&follower.0.state).newest.segments;
     assert_eq!(segments(&follower, &tasks).await, known + 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn waiting_viewers_share_one_task_and_get_the_segment_as_soon_as_it_is_found() {
+    let follower = EdgeFollower::default();
+    let tasks = TaskTracker::new();
+    let stop = CancellationToken::new();
+    let began = Instant::now();
+    let stored_at = began + Duration::from_millis(1030);
+    let look = move |last: Newest| async move { Newest { segments: u32::from(Instant::now() >= stored_at), ..last } };
+    let wait = async |_| (follower.newest(1, &tasks, &stop, || look).await.segments, Instant::now());
+    let store = async {
+        sleep_until(stored_at).await;
+        follower.hurry();
+    };
+    let (answers, ()) = tokio::join!(join_all((0..10).map(wait)), store);
+    assert_eq!(answers, [(1, stored_at); 10]);
+    assert_eq!(tasks.len(), 1);
 }

@@ -37,13 +37,16 @@ use super::{
 
 /// A broadcast without a readable picture ends after this many slices.
 const UNREADABLE_SLICES: u32 = 20;
-/// Apple's players do not start with fewer segments.
-const FIRST_SEGMENTS: u32 = 3;
+/// Apple's players do not start with less than three usual segments.
+const FIRST_SEGMENTS_MS: u64 = 2880;
+/// The segments that are stored together if they have had to wait. Their video precedes the audio of the first one, so this
+/// must stay below the number of late writes that a broadcast's record allows.
+const BATCH_SEGMENTS_MAX: usize = 3;
 /// The encoder gets no input while this many segments wait for the storage. The input in its pipe can yield many more.
 const WAITING_SEGMENTS: usize = 4;
 const WAITING_SEGMENTS_MAX: usize = 1024;
 /// The speed is measured over few segments, because players need ten seconds to make up for each second that is lost.
-const PACE_SEGMENTS: u32 = 2;
+const PACE_MS: u64 = 1900;
 const PACE_WINDOW_MAX: Duration = Duration::from_secs(6);
 const PACE_POLL: Duration = Duration::from_millis(50);
 /// An encoder that is behind must catch up at least as fast as a player does.
@@ -169,17 +172,21 @@ impl Encoder<'_> {
 
     async fn store_all(&mut self, mut segments: mpsc::Receiver<LiveSegment>) {
         let (run, Some(format)) = (self.run, &mut self.format) else { return };
-        while let Some(segment) = segments.recv().await {
-            let place = run.output.store(format, &segment).await;
+        let mut batch = Vec::new();
+        while segments.recv_many(&mut batch, BATCH_SEGMENTS_MAX).await > 0 {
+            let place = run.output.store(format, &batch).await;
             run.figures().place = place;
             if format.codecs.is_empty() {
-                format.codecs = segment.inits.into_iter().map(|init| init.codecs).collect();
+                format.codecs =
+                    batch.iter().flat_map(|segment| &segment.inits).map(|init| init.codecs.clone()).collect();
             }
+            let newest = batch.last().map_or(0, |segment| segment.number);
+            batch.clear();
             // Only a browser's file can jump ahead like this.
-            if Duration::from_millis(format.duration_ms(segment.number)) > run.app.live.settings().duration_max {
+            if Duration::from_millis(format.duration_ms(newest)) > run.app.live.settings().duration_max {
                 run.stop(Stop::End(EndReason::TooLong));
             }
-            if segment.number >= FIRST_SEGMENTS {
+            if format.duration_ms(newest) >= FIRST_SEGMENTS_MS {
                 run.output.air(format).await;
             }
         }
@@ -257,7 +264,7 @@ async fn stays_behind(run: &Run, attempt: &Attempt, format: &LiveFormat) -> bool
     let before = run.figures().place.recorded;
     let new_segments = || run.figures().place.recorded - before;
     attempt.has_waited.store(false, Ordering::Relaxed);
-    while new_segments() < PACE_SEGMENTS && started.elapsed() < PACE_WINDOW_MAX {
+    while format.duration_ms(new_segments()) < PACE_MS && started.elapsed() < PACE_WINDOW_MAX {
         sleep(PACE_POLL).await;
     }
     let elapsed = started.elapsed();

@@ -14,7 +14,10 @@ use tokio::{
 use triton_api::{ProblemType, VideoId};
 use triton_captions::RollingCaptions;
 use triton_http::ApiError;
-use triton_media::live::{LiveFormat, LiveSegment, Place};
+use triton_media::{
+    RenditionName,
+    live::{LiveFormat, LiveSegment, Place},
+};
 use triton_records::{BroadcastEvent, BroadcastRecord};
 
 use super::rhythm::Rhythm;
@@ -37,8 +40,8 @@ const SILENCE: Duration = Duration::from_secs(1);
 const RETURN_TIME_MAX: Duration = Duration::from_secs(10);
 /// In a gap, fillers keep the end of the manifests at most this far behind the clock.
 const LAG_MAX: Duration = Duration::from_millis(2600);
-/// The most fillers in a row. They last three times as long as a broadcast waits for its sender.
-const FILLERS_MAX: u32 = 180;
+/// The longest row of fillers. It is three times as long as a broadcast waits for its sender.
+const GAP_MAX: Duration = Duration::from_mins(3);
 
 pub(in crate::ingest::live) struct Output {
     app: Ingest,
@@ -60,6 +63,13 @@ struct State {
     /// The number of fillers in a row. `None` outside of gaps.
     fillers: Option<u32>,
     filler: Option<Arc<LiveSegment>>,
+}
+
+/// A segment on its way to the storage.
+struct Placed<'a> {
+    segment: &'a LiveSegment,
+    place: Place,
+    captions: Option<Bytes>,
 }
 
 impl Output {
@@ -107,16 +117,23 @@ impl Output {
         place
     }
 
-    /// Stores the encoder's next segment, however long that takes.
-    pub(super) async fn store(&self, format: &LiveFormat, segment: &LiveSegment) -> Place {
+    /// Stores the encoder's next segments, however long that takes. Their video is written at the same time, so slow
+    /// storage keeps up with short segments.
+    pub(super) async fn store(&self, format: &LiveFormat, segments: &[LiveSegment]) -> Place {
         let mut state = self.state.lock().await;
-        let place = state.place.next(false);
-        let captions = self.next_captions(format, place);
-        while let Err(error) = self.put(format, segment, captions.as_ref(), place).await {
+        let mut place = state.place;
+        let mut batch = Vec::new();
+        for segment in segments {
+            place = place.next(false);
+            batch.push(Placed { segment, place, captions: self.next_captions(format, place) });
+        }
+        while let Err(error) = self.put(format, &batch).await {
             self.pause_after(&error).await;
         }
         state.place = place;
-        state.rhythm.note_segment(Instant::now(), length(format, 1));
+        for _ in segments {
+            state.rhythm.note_segment(Instant::now(), length(format, 1));
+        }
         state.fillers = None;
         state.filler = None;
         place
@@ -200,8 +217,8 @@ impl Output {
             return Ok(None);
         }
         let place = last.next(true);
-        let captions = self.next_captions(&format, place);
-        while let Err(error) = self.put(&format, &filler, captions.as_ref(), place).await {
+        let batch = [Placed { segment: &filler, place, captions: self.next_captions(&format, place) }];
+        while let Err(error) = self.put(&format, &batch).await {
             // After a run that was cut off, the key may have another content.
             if !self.is_current().await {
                 return Err(error);
@@ -226,7 +243,7 @@ impl Output {
         let age = Duration::try_from(self.app.now().duration_since(self.broadcast.started_at)).unwrap_or_default();
         let is_behind = age > length(format, state.place.number) + LAG_MAX;
         match state.fillers {
-            Some(FILLERS_MAX..) => false,
+            Some(fillers) if length(format, fillers) >= GAP_MAX => false,
             Some(1..) if is_behind => true,
             _ => state.rhythm.is_overdue(Instant::now()),
         }
@@ -253,34 +270,43 @@ impl Output {
         }
     }
 
-    async fn put(
-        &self,
-        format: &LiveFormat,
-        segment: &LiveSegment,
-        captions: Option<&Bytes>,
-        place: Place,
-    ) -> Result<(), ApiError> {
-        let names = format.names();
-        let put = async |position: usize, number: u32, content: &Bytes| {
-            let key = names.get(position).and_then(|name| self.broadcast.segment(self.id, name.as_str(), number));
-            let Some(key) = key else { return Ok(()) };
-            self.app.ring.put(&key, content.clone()).await.map(drop)
-        };
-        if place.number == 1 {
-            try_join_all((0..segment.inits.len()).map(|at| put(at, 0, &segment.inits[at].content))).await?;
+    async fn put(&self, format: &LiveFormat, batch: &[Placed<'_>]) -> Result<(), ApiError> {
+        let writes: Vec<_> = batch.iter().map(|placed| self.put_all_but_audio(format, placed)).collect();
+        // The audio comes last and in order, so it proves that its whole segment and all earlier ones exist.
+        for (number, audio) in try_join_all(writes).await? {
+            self.put_file(&LiveFormat::audio(), number, &audio).await?;
+            self.app.audiences.note_segment(self.id).await;
         }
-        let files = segment.files(place).map_err(ApiError::internal)?;
-        let Some((audio, rungs)) = files.split_last() else { return Ok(()) };
-        let put_rungs = try_join_all((0..rungs.len()).map(|at| put(at, place.number, &rungs[at])));
-        let mut put_captions = pin!(maybe_done(self.put_captions(captions, place.number)));
+        Ok(())
+    }
+
+    /// Returns the number and the audio of the segment.
+    async fn put_all_but_audio(&self, format: &LiveFormat, placed: &Placed<'_>) -> Result<(u32, Bytes), ApiError> {
+        let Placed { segment, place, captions } = placed;
+        let names = format.names();
+        if place.number == 1 {
+            let inits = names.iter().zip(&segment.inits).map(|(name, init)| self.put_file(name, 0, &init.content));
+            try_join_all(inits.collect::<Vec<_>>()).await?;
+        }
+        let mut files = segment.files(*place).map_err(ApiError::internal)?;
+        let audio = files.pop().unwrap_or_default();
+        let rungs: Vec<_> =
+            names.iter().zip(&files).map(|(name, file)| self.put_file(name, place.number, file)).collect();
+        let mut put_captions = pin!(maybe_done(self.put_captions(captions.as_ref(), place.number)));
         // Cancel safe: the captions are only borrowed.
         tokio::select! {
-            stored = put_rungs => stored?,
+            stored = try_join_all(rungs) => stored?,
             never = async { put_captions.as_mut().await; pending().await } => never,
         };
         timeout(CAPTIONS_WAIT_MAX, put_captions).await.ok();
-        // The audio comes last, so it proves that the whole segment exists.
-        Ok(put(rungs.len(), place.number, audio).await?)
+        Ok((place.number, audio))
+    }
+
+    async fn put_file(&self, rendition: &RenditionName, number: u32, content: &Bytes) -> Result<(), ApiError> {
+        if let Some(key) = self.broadcast.segment(self.id, rendition.as_str(), number) {
+            self.app.ring.put(&key, content.clone()).await?;
+        }
+        Ok(())
     }
 
     async fn pause_after(&self, error: &ApiError) {
