@@ -57,7 +57,9 @@ pub(crate) fn service(
     let router = router.layer(middleware::from_fn_with_state(player.admission.clone(), admission::media_first));
     let router = guard.protect(router.layer(middleware::from_fn(cross_origin::share_media)));
     let router = with_grants_in_paths(uploads::routes::with_method_override(layers::layers(router, NAME)));
-    let service = Service::from(router).with_fast_path(guard, NAME, move |uri, headers| {
+    let waiter = player.clone();
+    let service = Service::from(router).with_waits(move |uri| playback::routes::live_waits::wait_of(&waiter, uri));
+    let service = service.with_fast_path(guard, NAME, move |uri, headers| {
         if player.journal.is_outdated() { None } else { playback::routes::from_memory::answer(&player, uri, headers) }
     });
     match https {

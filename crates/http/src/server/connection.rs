@@ -42,7 +42,7 @@ use super::{
     service::Service,
     tls::{Encrypted, TlsStream},
 };
-use crate::ApiError;
+use crate::{ApiError, server::service::Wait};
 
 /// The maximum time between connecting and the complete head of the first request, including a handshake.
 ///
@@ -85,6 +85,7 @@ pub(super) struct Connection {
 enum Routes {
     Known(Router),
     AfterStart(Arc<Service>),
+    AfterWait(Arc<Service>, Wait),
 }
 
 impl Connection {
@@ -216,10 +217,15 @@ impl Connection {
         let answer = match service.answering(request.uri().path()) {
             _ if admitted.is_none() && !is_for_monitoring(request.uri().path()) => Ok(self.refuse(&request)),
             // Clone a router only if necessary, because all threads share its reference count.
-            Some(service) => match service.diversion(*peer, request.uri().path()).filter(|_| encrypted.is_none()) {
-                Some(router) => Err(Routes::Known(router.clone())),
-                None => service.answer_from_memory(&request).ok_or_else(|| Routes::Known(service.router.clone())),
-            },
+            Some(routes) => {
+                if let Some(router) = routes.diversion(*peer, request.uri().path()).filter(|_| encrypted.is_none()) {
+                    Err(Routes::Known(router.clone()))
+                } else if let Some(wait) = routes.wait_of(&request) {
+                    Err(Routes::AfterWait(Arc::clone(service), wait))
+                } else {
+                    routes.answer_from_memory(&request).ok_or_else(|| Routes::Known(routes.router.clone()))
+                }
+            }
             None => Err(Routes::AfterStart(Arc::clone(service))),
         };
         let has_few_left = answer.is_err() && service.connections.has_few_left(usage.client);
@@ -228,6 +234,14 @@ impl Connection {
             let (router, client) = match answer {
                 Ok(response) => return Ok(response),
                 Err((Routes::Known(router), client)) => (router, client),
+                Err((Routes::AfterWait(service, wait), client)) => {
+                    wait.await;
+                    let service = service.started().await;
+                    if let Some(response) = service.answer_from_memory(&request) {
+                        return Ok(response);
+                    }
+                    (service.router.clone(), client)
+                }
                 Err((Routes::AfterStart(service), client)) => {
                     let service = service.started().await;
                     let diversion = service.diversion(peer, request.uri().path()).filter(|_| encrypted.is_none());

@@ -7,6 +7,7 @@ use std::{
     fmt,
     net::SocketAddr,
     panic::{AssertUnwindSafe, catch_unwind},
+    pin::Pin,
     sync::Arc,
     time::Instant,
 };
@@ -36,6 +37,10 @@ const CONNECTIONS_MAX: usize = 8192;
 /// Answers a request from memory and names its route, or returns `None` to leave it to the router.
 type FastAnswer = dyn Fn(&Uri, &HeaderMap) -> Option<(&'static str, Response)> + Send + Sync;
 
+/// The wait of a request for content that is about to exist.
+pub type Wait = Pin<Box<dyn Future<Output = ()> + Send>>;
+type WaitOf = dyn Fn(&Uri) -> Option<Wait> + Send + Sync;
+
 /// Decides by the peer and the path.
 type IsDiverted = dyn Fn(SocketAddr, &str) -> bool + Send + Sync;
 
@@ -44,6 +49,7 @@ type IsDiverted = dyn Fn(SocketAddr, &str) -> bool + Send + Sync;
 pub struct Service {
     pub(crate) router: Router,
     fast: Option<Arc<FastPath>>,
+    wait_of: Option<Arc<WaitOf>>,
     /// The proxies that may report a client's address. With `Some`, the connections of each client are limited. `None`
     /// is for services that only the cluster calls.
     pub(crate) proxies: Option<TrustedProxies>,
@@ -69,6 +75,7 @@ impl From<Router> for Service {
         Self {
             router,
             fast: None,
+            wait_of: None,
             proxies: None,
             connections,
             tls: None,
@@ -167,6 +174,19 @@ impl Service {
     ) -> Self {
         let fast = FastPath { guard, name, meters: Meters::new(name), answer: Box::new(answer) };
         Self { fast: Some(Arc::new(fast)), ..self }
+    }
+
+    /// Lets GET requests wait before they are answered, if `wait_of` returns a wait for their target. It must end soon.
+    ///
+    /// The fast path and the router see the request only afterwards. So their checks are up to date, and their metrics
+    /// leave the wait out.
+    #[must_use]
+    pub fn with_waits(self, wait_of: impl Fn(&Uri) -> Option<Wait> + Send + Sync + 'static) -> Self {
+        Self { wait_of: Some(Arc::new(wait_of)), ..self }
+    }
+
+    pub(crate) fn wait_of<B>(&self, request: &Request<B>) -> Option<Wait> {
+        self.wait_of.as_ref().filter(|_| request.method() == Method::GET)?(request.uri())
     }
 
     /// The response from memory, if there is one.

@@ -75,7 +75,7 @@ impl LiveFormat {
     fn playlist(&self, edge: LiveEdge, is_delta: bool, map: &str, file: fn(u32) -> String) -> String {
         let skipped = if is_delta && !edge.is_over { edge.segments.saturating_sub(DELTA_SEGMENTS) } else { 0 };
         let mut text = format!(
-            "#EXTM3U\n#EXT-X-VERSION:{}\n#EXT-X-TARGETDURATION:1\n#EXT-X-SERVER-CONTROL:CAN-SKIP-UNTIL=12\n\
+            "#EXTM3U\n#EXT-X-VERSION:{}\n#EXT-X-TARGETDURATION:1\n#EXT-X-SERVER-CONTROL:CAN-BLOCK-RELOAD=YES,CAN-SKIP-UNTIL=12\n\
              #EXT-X-PLAYLIST-TYPE:EVENT\n#EXT-X-INDEPENDENT-SEGMENTS\n#EXT-X-MEDIA-SEQUENCE:0\n{map}",
             if skipped > 0 { 9 } else { super::hls::VERSION }
         );

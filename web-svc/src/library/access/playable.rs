@@ -94,6 +94,14 @@ impl Playable {
         Self::decide(id, state, grant.filter(counts).map(|grant| grant.reason), app.now())
     }
 
+    /// Checks a request that has not reached the router yet.
+    pub(crate) async fn with_grant(app: &Library, id: VideoId, grant: Option<String>) -> Result<Self, ApiError> {
+        match Self::from_memory(app, id, grant.as_deref()) {
+            Some(playable) => Ok(playable),
+            None => Box::pin(Self::of(app, id, grant.map(GrantInPath))).await,
+        }
+    }
+
     /// Checks the request again. Call it after waiting for media, because the client may have lost access meanwhile.
     pub(crate) async fn renewed(&self, app: &Library) -> Result<Self, ApiError> {
         Box::pin(Self::of(app, self.id, self.grant.clone())).await

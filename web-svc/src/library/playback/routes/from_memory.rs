@@ -1,15 +1,14 @@
-//! Answers the most frequent requests of players without the router: cached segments, and the polls of a live manifest.
+//! Answers the most frequent requests of players without the router: cached segments, and the reloads of a live manifest.
 
 use axum::response::Response;
 use futures_util::FutureExt as _;
 use http::{HeaderMap, Uri, header};
 use triton_accounts::grant;
 use triton_api::rest::video::route;
-use triton_media::live::LiveFormat;
 use triton_metadata::store::Publication;
 use triton_records::BroadcastRecord;
 
-use super::{live_media, media::segment_meta, media_file::MediaFile};
+use super::{live_media, live_waits, media::segment_meta, media_file::MediaFile};
 use crate::{
     base::http::{cross_origin, immutable_content::Content},
     library::{Library, access::Playable},
@@ -24,7 +23,7 @@ pub(crate) fn answer(app: &Library, uri: &Uri, headers: &HeaderMap) -> Option<(&
         Some((grant, path)) => (Some(grant), path),
         None => (None, uri.path()),
     };
-    let (route, mut answer) = if uri.query() == Some(LiveFormat::DASH_QUERY) {
+    let (route, mut answer) = if live_waits::is_reload(uri) {
         let id = path.strip_prefix(route::MEDIA_PREFIX)?.strip_suffix("/manifest.mpd")?;
         let playable = Playable::from_memory(app, id.parse().ok()?, grant)?;
         let broadcast = playable.broadcast(BroadcastRecord::GENERATION)?;

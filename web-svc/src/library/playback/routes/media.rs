@@ -12,13 +12,11 @@ use triton_api::{
     },
 };
 use triton_http::{ApiError, request::extract::Query};
-use triton_media::{
-    EarlyTrack, Presentation, RenditionName, TextRendition, live::LiveFormat, segment_number, small_poster,
-};
+use triton_media::{EarlyTrack, Presentation, RenditionName, TextRendition, segment_number, small_poster};
 use triton_metadata::store::Publication;
 use triton_records::{BroadcastRecord, CaptionRecord, Published, VideoRecord};
 
-use super::{early_media, live_media, media_file::MediaFile};
+use super::{early_media, live_media, live_waits, media_file::MediaFile};
 use crate::{
     base::http::{
         admission::Shortage,
@@ -45,7 +43,11 @@ const WITH_LADDER_QUERY: &str = "with-ladder";
 ///
 /// While a video is encoded, it may list only the early renditions. They have one quality and the whole length.
 #[utoipa::path(
-    get, path = route::DASH, tag = "media", operation_id = "dashManifest", params(("id" = VideoId, Path, description = "The id of the video.")),
+    get, path = route::DASH, tag = "media", operation_id = "dashManifest",
+    params(
+        ("id" = VideoId, Path, description = "The id of the video."),
+        ("wait_for" = Option<String>, Query, description = "For a broadcast: the number of a segment, from 1. The answer waits up to three seconds until it can list that segment."),
+    ),
     responses((status = 200, description = "The manifest (MPD).", content_type = "application/dash+xml", body = String),
               (status = 503, description = "The service is overloaded, and takes no new viewers. See `Retry-After`."))
 )]
@@ -56,7 +58,7 @@ pub(super) async fn dash(
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
-    let is_open_player = uri.query() == Some(LiveFormat::DASH_QUERY);
+    let is_open_player = live_waits::is_reload(&uri);
     if !is_open_player && !is_growing(&app, &playable).await? {
         app.admission.admit_viewer(shortage)?;
     }
@@ -177,6 +179,7 @@ pub(super) async fn storyboard_sprite(
         ("generation" = inline(Generation), Path, description = "The generation, as in the URLs of manifests."),
         ("rendition" = String, Path, description = "The name of the rendition."),
         ("file" = String, Path, description = "The name of the file."),
+        ("_HLS_msn" = Option<String>, Query, description = "For the playlist of a broadcast: a media sequence number. The answer waits up to three seconds until it can list that segment."),
     ),
     responses(
         (status = 200, description = "The whole file.",

@@ -5,6 +5,7 @@ mod download_route;
 mod early_media;
 pub(crate) mod from_memory;
 mod live_media;
+pub(crate) mod live_waits;
 pub(crate) mod media;
 pub(crate) mod media_file;
 pub(crate) mod zip_routes;
