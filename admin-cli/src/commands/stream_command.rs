@@ -109,6 +109,9 @@ pub(crate) struct Details {
     /// Let speech recognition write captions during the broadcasts
     #[arg(long, value_name = "on|off", value_parser = ["on", "off"], hide_possible_values = true)]
     live_captions: Option<String>,
+    /// Make shorter segments. Viewers are about half a second earlier, and need more data
+    #[arg(long, value_name = "on|off", value_parser = ["on", "off"], hide_possible_values = true)]
+    low_latency: Option<String>,
 }
 
 #[derive(Debug, Serialize)]
@@ -122,12 +125,22 @@ struct WithStatus {
 pub(crate) async fn run(session: &Session, command: StreamCommand) -> Result<(), Failure> {
     let client = &session.client;
     match command {
-        StreamCommand::Create { title, details: Details { audience, collection, live_captions } } => {
+        StreamCommand::Create { title, details: Details { audience, collection, live_captions, low_latency } } => {
             let live_captions = live_captions.map(|state| state == "on");
+            let low_latency = low_latency.map(|state| state == "on");
             let (visibility, shared_with) = (audience.visibility(), audience.shared_with());
             show_with_key(
                 session,
-                &client.create_stream(&NewStream { title, visibility, shared_with, collection, live_captions }).await?,
+                &client
+                    .create_stream(&NewStream {
+                        title,
+                        visibility,
+                        shared_with,
+                        collection,
+                        live_captions,
+                        low_latency,
+                    })
+                    .await?,
             )
         }
         StreamCommand::List { all } => {
@@ -139,13 +152,14 @@ pub(crate) async fn run(session: &Session, command: StreamCommand) -> Result<(),
         StreamCommand::Edit {
             stream,
             title,
-            details: Details { audience, collection, live_captions },
+            details: Details { audience, collection, live_captions, low_latency },
             no_collection,
         } => {
             let live_captions = live_captions.map(|state| state == "on");
+            let low_latency = low_latency.map(|state| state == "on");
             let (visibility, shared_with) = (audience.visibility(), audience.shared_with());
             let collection = (no_collection || collection.is_some()).then_some(collection);
-            let patch = StreamPatch { title, visibility, shared_with, collection, live_captions };
+            let patch = StreamPatch { title, visibility, shared_with, collection, live_captions, low_latency };
             if patch == StreamPatch::default() {
                 return Err(Failure::Usage("Name a change. `tritonctl stream edit --help` lists them.".to_owned()));
             }
@@ -215,6 +229,7 @@ fn render(stream: &Stream, status: Option<&LiveStatus>) -> String {
         ("Shared with", names(stream.shared_with.as_ref())),
         ("Collection", text(stream.collection)),
         ("Live captions", text(stream.live_captions.then_some("on"))),
+        ("Low latency", text(stream.low_latency.then_some("on"))),
         ("Owner", text(stream.owner.as_ref())),
         ("Page", stream.url.clone()),
         ("Server", text(stream.rtmp_url.as_ref())),

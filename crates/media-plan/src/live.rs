@@ -17,6 +17,9 @@ pub struct LiveFormat {
     pub frame_rate: FrameRate,
     /// The codec of each rung and of the audio. Empty until an encoder has run.
     pub codecs: Vec<String>,
+    /// True if the segments are shorter.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub low_latency: bool,
 }
 
 impl LiveFormat {
@@ -43,11 +46,22 @@ impl LiveFormat {
 
     /// The frames of each segment. They last exactly as long as its blocks of audio, so all segments are equally long.
     pub fn segment_frames(&self) -> u32 {
-        if self.frame_rate == FrameRate::ALL[2] { 24 } else { 32 }
+        if self.low_latency {
+            16
+        } else if self.is_25_fps() {
+            24
+        } else {
+            32
+        }
     }
 
     pub fn segment_blocks(&self) -> u32 {
-        if self.frame_rate == FrameRate::ALL[2] { 45 } else { 50 }
+        let frames_per_second = if self.is_25_fps() { 25 } else { 30 };
+        self.segment_frames() * SAMPLE_RATE / (frames_per_second * BLOCK_SAMPLES)
+    }
+
+    fn is_25_fps(&self) -> bool {
+        self.frame_rate == FrameRate::ALL[2]
     }
 
     /// Like [`Self::duration_ms`], without rounding.

@@ -35,6 +35,9 @@ pub struct StreamRecord {
     /// True if its next broadcasts get live captions.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub live_captions: bool,
+    /// True if its next broadcasts get short segments.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub low_latency: bool,
     /// The hash of its key.
     pub key_hash: String,
     pub created_at: Timestamp,
@@ -73,6 +76,7 @@ impl StreamRecord {
             access: VideoAccess { owner, ..VideoAccess::default() },
             collection: None,
             live_captions: false,
+            low_latency: false,
             key_hash: String::new(),
             created_at: now,
             video: None,

@@ -69,11 +69,13 @@ pub enum Feature {
     WholeRecordings,
     /// Plans that copy more sources and store the copy once, and videos that are encoded when people watch them.
     CheapUploads,
+    /// Broadcasts with short segments.
+    LowLatency,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 33] = [
+    pub const ALL: [Self; 34] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -107,6 +109,7 @@ impl Feature {
         Self::WatchAgain,
         Self::WholeRecordings,
         Self::CheapUploads,
+        Self::LowLatency,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -145,6 +148,7 @@ impl Feature {
             Self::WatchAgain => "watch-again",
             Self::WholeRecordings => "whole-recordings",
             Self::CheapUploads => "cheap-uploads",
+            Self::LowLatency => "low-latency",
         }
     }
 
@@ -184,6 +188,7 @@ impl Feature {
             Self::WatchAgain => "count people as finished who have watched only the former file",
             Self::WholeRecordings => "stretch parts of a video, and leave out channels of its sound",
             Self::CheapUploads => "serve broken segments of copied videos, and stall videos that wait for viewers",
+            Self::LowLatency => "write and list their segments with a wrong length",
         }
     }
 
@@ -223,6 +228,7 @@ impl Feature {
             Self::WatchAgain => "Asking people to watch a new file again",
             Self::WholeRecordings => "Keeping all shapes and all channels of a recording",
             Self::CheapUploads => "Storing copies once, and encoding videos when they are watched",
+            Self::LowLatency => "Giving streams a low latency",
         }
     }
 }

@@ -38,6 +38,7 @@ pub const STREAM_LINKS_MAX: usize = 20;
 
 /// A stream. Each broadcast on it becomes a video with its title, owner, audience and collection.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts")]
 pub struct Stream {
     /// The id, which is not secret.
     pub id: StreamId,
@@ -56,6 +57,10 @@ pub struct Stream {
     #[serde(default)]
     #[schema(required)]
     pub live_captions: bool,
+    /// True if its next broadcasts have shorter segments. Viewers are about half a second earlier, and need more data.
+    #[serde(default)]
+    #[schema(required)]
+    pub low_latency: bool,
     /// The name of the owner. Null if it is unknown, and for viewers who are not signed in.
     #[schema(required)]
     pub owner: Option<String>,
@@ -146,6 +151,9 @@ pub struct NewStream {
     /// True if speech recognition writes captions during its next broadcasts. The default is false.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub live_captions: Option<bool>,
+    /// True if its next broadcasts have shorter segments. The default is false.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub low_latency: Option<bool>,
 }
 
 /// Changes to a stream. Absent fields stay unchanged.
@@ -169,6 +177,9 @@ pub struct StreamPatch {
     /// True if speech recognition writes captions during its next broadcasts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub live_captions: Option<bool>,
+    /// True if its next broadcasts have shorter segments.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub low_latency: Option<bool>,
 }
 
 /// Parameters of the list of streams.

@@ -8,8 +8,8 @@ use triton_api::Generation;
 use super::presentation::{AudioRendition, Bandwidth, Growth, Presentation, SegmentInfo, Track, VideoRendition};
 use crate::{BLOCK_SAMPLES, INIT_FILE, LIVE_AUDIO_BPS, LiveFormat, Rung, SAMPLE_RATE, segment_file};
 
-/// A delta update lists this many segments. RFC 8216bis demands at least six target durations.
-const DELTA_SEGMENTS: u32 = 16;
+/// A delta update lists the segments of this time, which must be longer than `CAN-SKIP-UNTIL`.
+const DELTA_MS: u64 = 15_000;
 
 /// The extent of a broadcast.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -73,7 +73,8 @@ impl LiveFormat {
     }
 
     fn playlist(&self, edge: LiveEdge, is_delta: bool, map: &str, file: fn(u32) -> String) -> String {
-        let skipped = if is_delta && !edge.is_over { edge.segments.saturating_sub(DELTA_SEGMENTS) } else { 0 };
+        let skipped =
+            if is_delta && !edge.is_over { edge.segments.saturating_sub(self.segment_at(DELTA_MS)) } else { 0 };
         let mut text = format!(
             "#EXTM3U\n#EXT-X-VERSION:{}\n#EXT-X-TARGETDURATION:1\n#EXT-X-SERVER-CONTROL:CAN-BLOCK-RELOAD=YES,CAN-SKIP-UNTIL=12\n\
              #EXT-X-PLAYLIST-TYPE:EVENT\n#EXT-X-INDEPENDENT-SEGMENTS\n#EXT-X-MEDIA-SEQUENCE:0\n{map}",

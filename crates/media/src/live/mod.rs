@@ -53,6 +53,6 @@ impl Pipeline {
         rungs.drain(..rungs.iter().position(fits).unwrap_or(rungs.len() - 1));
         let lower = rungs.split_off(1).into_iter();
         rungs.extend(lower.filter(|rung| matches!(rung.name.as_str(), "720p" | "360p")));
-        LiveFormat { rungs, frame_rate, codecs: Vec::new() }
+        LiveFormat { rungs, frame_rate, codecs: Vec::new(), low_latency: false }
     }
 }

@@ -25,6 +25,7 @@ const LATE_WRITES_MAX: u32 = 4;
 
 /// The broadcast of a video.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts")]
 pub struct BroadcastRecord {
     pub stream: Option<StreamId>,
     pub started_at: Timestamp,
@@ -51,6 +52,9 @@ pub struct BroadcastRecord {
     /// True while runs store a segment of captions with each segment. `None` if they never have.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub live_captions: Option<bool>,
+    /// True if its stream has asked for short segments.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub low_latency: bool,
     /// Fields of newer versions.
     #[serde(flatten)]
     pub rest: UnknownFields,
@@ -72,6 +76,7 @@ pub enum BroadcastEvent {
     Began {
         stream: Option<StreamId>,
         is_over_http: bool,
+        low_latency: bool,
         process: String,
     },
     /// A new run begins at this place, and ends the one before it.
@@ -207,6 +212,7 @@ impl BroadcastRecord {
             is_joined: false,
             recorded_parts: None,
             live_captions: None,
+            low_latency: false,
             rest: UnknownFields::new(),
         }
     }
@@ -243,9 +249,12 @@ impl Media {
     }
 
     pub(super) fn after_broadcast_event(&mut self, event: BroadcastEvent, now: Timestamp) -> Result<(), Refusal> {
-        if let BroadcastEvent::Began { stream, is_over_http, process } = event {
+        if let BroadcastEvent::Began { stream, is_over_http, low_latency, process } = event {
             require(self.state == VideoState::Uploading, LATE)?;
-            self.begin_broadcast(BroadcastRecord::new(stream, is_over_http, process, now));
+            self.begin_broadcast(BroadcastRecord {
+                low_latency,
+                ..BroadcastRecord::new(stream, is_over_http, process, now)
+            });
             return Ok(());
         }
         require(self.broadcast.is_some(), "The video is not a broadcast.")?;

@@ -119,7 +119,11 @@ pub(super) async fn begin(
         None => Change::new(),
     };
     let (stream_id, process) = (stream.map(|stream| stream.value.id), app.process_id.to_string());
-    video.apply(Event::Broadcast(BroadcastEvent::Began { stream: stream_id, is_over_http, process }), app.now())?;
+    // While an older process runs, the broadcast gets the usual segments.
+    let low_latency =
+        stream.is_some_and(|stream| stream.value.low_latency) && app.membership.require(Feature::LowLatency).is_ok();
+    let began = BroadcastEvent::Began { stream: stream_id, is_over_http, low_latency, process };
+    video.apply(Event::Broadcast(began), app.now())?;
     let has_captions = live_captions.unwrap_or(stream.is_some_and(|stream| stream.value.live_captions));
     // During an upgrade, a broadcast without captions is better than none.
     let has_captions = has_captions && app.membership.require(Feature::LiveCaptions).is_ok();

@@ -48,9 +48,15 @@ pub(crate) async fn create(
     app.membership.require(Feature::Live)?;
     let count = app.store.streams_owned_by(caller.user_id()).await?.len();
     check_limit(count, STREAMS_MAX, false, "streams of yours", "Delete one first.")?;
-    let NewStream { title, visibility, shared_with, collection, live_captions } = new;
-    let patch =
-        StreamPatch { title: Some(title), visibility, shared_with, collection: Some(collection), live_captions };
+    let NewStream { title, visibility, shared_with, collection, live_captions, low_latency } = new;
+    let patch = StreamPatch {
+        title: Some(title),
+        visibility,
+        shared_with,
+        collection: Some(collection),
+        live_captions,
+        low_latency,
+    };
     let mut stream = StreamRecord::new(StreamId::generate(), caller.user_id(), app.now());
     apply(app, caller, &mut stream, &patch).await?;
     let key = keys::replace(&mut stream);
@@ -222,6 +228,10 @@ async fn apply(
         app.membership.require(Feature::LiveCaptions)?;
     }
     stream.live_captions = patch.live_captions.unwrap_or(stream.live_captions);
+    if patch.low_latency == Some(true) && !stream.low_latency {
+        app.membership.require(Feature::LowLatency)?;
+    }
+    stream.low_latency = patch.low_latency.unwrap_or(stream.low_latency);
     let former = people::existing(app, People::of(&stream.access)).await?;
     let audience = match &patch.shared_with {
         Some(names) => people::look_up(app, names, &stream.access.groups).await?,

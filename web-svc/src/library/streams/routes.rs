@@ -247,6 +247,7 @@ async fn view(
         collection: home.filter(|home| finds(caller, home, app.now())).map(|home| home.id),
         owner: people::owner_name(app, caller, &stream.access).await?,
         live_captions: stream.live_captions,
+        low_latency: stream.low_latency,
         can_manage,
         url: page_address(app.public_url.as_deref(), headers, &format!("/live/{}", stream.id)),
         rtmp_url: server("rtmp", ports.rtmp),

@@ -16,7 +16,7 @@ use crate::{
 
 fn format() -> LiveFormat {
     let frame_rate = FrameRate::ALL[4];
-    LiveFormat { rungs: ladder(256, 144, frame_rate), frame_rate, codecs: Vec::new() }
+    LiveFormat { rungs: ladder(256, 144, frame_rate), frame_rate, codecs: Vec::new(), low_latency: false }
 }
 
 fn mark(slices: u32, segments: u32) -> Mark {
@@ -26,7 +26,7 @@ fn mark(slices: u32, segments: u32) -> Mark {
 /// Run 2 dies before it stores anything.
 fn three_runs() -> [BroadcastEvent; 4] {
     let continued = |run| BroadcastEvent::Continued { run, start: mark(10, 8), process: String::new() };
-    let began = BroadcastEvent::Began { stream: None, is_over_http: false, process: String::new() };
+    let began = BroadcastEvent::Began { stream: None, is_over_http: false, low_latency: false, process: String::new() };
     [began, BroadcastEvent::Aired { run: 1, format: format() }, continued(2), continued(3)]
 }
 

@@ -35,7 +35,10 @@ pub(super) async fn find(
     cancel: &CancellationToken,
 ) -> Result<Start, ApiError> {
     let time_ms = format.map_or(0, |format| format.duration_ms(run.figures().place.recorded));
-    let choose = |glimpse: &Glimpse| run.app.pipeline.live_format(glimpse, run.app.live.run_count());
+    let choose = |glimpse: &Glimpse| LiveFormat {
+        low_latency: run.broadcast.low_latency,
+        ..run.app.pipeline.live_format(glimpse, run.app.live.run_count())
+    };
     let pictures = |has_picture| if has_picture { Pictures::Sent } else { Pictures::Symbol };
     if run.broadcast.is_over_http {
         let container = Container::of_browser(&read_some(run, 0).await?).ok().flatten().ok_or_else(unreadable)?;

@@ -1,10 +1,11 @@
-<!-- The title, the collection, the audience and the live captions of a stream. -->
+<!-- The title, the collection, the audience and the switches of a stream. -->
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
   import { audienceOf, type AudienceChoice } from '../../../api/library/audiences';
   import { getCollection, type Collection } from '../../../api/library/collections';
   import type { NewStream, Stream } from '../../../api/library/streams';
   import { TITLE_CHARS_MAX } from '../../../api/video';
+  import ExplainedSwitch from '../broadcast/ExplainedSwitch.svelte';
   import LiveCaptionsSwitch from '../broadcast/LiveCaptionsSwitch.svelte';
   import CollectionField from '../../actions/CollectionField.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
@@ -29,6 +30,7 @@
   // Without accounts, nobody could watch a private stream.
   let audience: AudienceChoice = $state.raw(audienceOf(first ?? { visibility: session.open ? 'unlisted' : 'private', shared_with: null }));
   let live_captions = $state(first?.live_captions ?? false);
+  let low_latency = $state(first?.low_latency ?? false);
   let home: Collection | null = $state.raw(null);
   let homeField: CollectionField | undefined = $state();
 
@@ -40,7 +42,7 @@
   async function submit(event: SubmitEvent): Promise<void> {
     event.preventDefault();
     if (await homeField?.complete())
-      await saving.run(() => onSave({ title: title.trim(), ...audience, collection: home?.id, live_captions }));
+      await saving.run(() => onSave({ title: title.trim(), ...audience, collection: home?.id, live_captions, low_latency }));
   }
 </script>
 
@@ -62,6 +64,7 @@
   {#if home}<p class="muted">{m.live_collection_hint({ title: home.title })}</p>{/if}
   <Audience folds value={audience} owner={first?.owner} onChange={(chosen) => (audience = chosen)} />
   <LiveCaptionsSwitch bind:checked={live_captions} />
+  <ExplainedSwitch label={m.live_low_latency()} hint={m.live_low_latency_hint()} bind:checked={low_latency} />
   {#if first}<p class="muted">{m.live_change_hint()}</p>{/if}
   {#if saving.error}<Notice error={saving.error} />{/if}
   <div class="form-buttons"><button class="button primary" type="submit" disabled={saving.busy || loading.busy}>{action}</button></div>
