@@ -223,6 +223,9 @@ pub enum LtiStep {
         token: String,
         /// The collection of the course.
         collection: CollectionId,
+        /// The video that the page opens, if the platform's link names one.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        video: Option<VideoId>,
     },
     /// The platform is connected. The page sends it the message `org.imsglobal.lti.close`.
     Registered {

@@ -233,7 +233,7 @@ async fn finish(exchange: &mut Exchange<'_>, request: Request) -> Result<LtiStep
     graded_links::remember(app, person, &launch).await?;
     owed_grades::queue_once(app, platform.id);
     exchange.cookies = app.accounts.launch_cookies(&state, None, exchange.request);
-    Ok(LtiStep::Launched { token, collection: launch.collection })
+    Ok(LtiStep::Launched { token, collection: launch.collection, video: launch.video })
 }
 
 /// Another site could post the secret of its own launch, so only this service's page may send one.
