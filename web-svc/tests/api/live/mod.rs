@@ -1,4 +1,5 @@
 //! Broadcasts, with ffmpeg as the sender.
 
 mod broadcasts;
+mod low_delay;
 mod refusals;
