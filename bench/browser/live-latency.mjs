@@ -33,11 +33,13 @@ try {
     await page.evaluate(() => void (document.body.style.opacity = '0'));
   }
   await sleep(SETTLE_MS);
+  await page.evaluate(countStalls);
   const samples = await page.evaluate(readFrames, seconds * 1000);
+  const stalls = await page.evaluate(() => window.stalls);
   if (sender.process.exitCode !== null) throw new Error('the sender has ended too early');
   const delays_s = samples.map(({ frame, at_ms }) => (at_ms - sender.start_ms - frame * FRAME_MS) / 1000);
   const captions = samples.map(({ frame, text }) => [(frame * FRAME_MS) / 1000, text]);
-  process.stdout.write(JSON.stringify({ delays_s, captions, heights: [...new Set(samples.map(({ height }) => height))] }));
+  process.stdout.write(JSON.stringify({ delays_s, stalls, captions, heights: [...new Set(samples.map(({ height }) => height))] }));
 } finally {
   sender.process.kill('SIGKILL');
   await browser.close();
@@ -81,6 +83,12 @@ async function openHlsJs(page) {
     hls.loadSource(playlist);
     hls.attachMedia(document.querySelector('video'));
   }, address);
+}
+
+/** Runs in the page. */
+function countStalls() {
+  window.stalls = 0;
+  document.querySelector('video').addEventListener('waiting', () => (window.stalls += 1));
 }
 
 /** Runs in the page. It reads by the clock instead of by frame, so a picture that stands still counts as delay. */

@@ -148,8 +148,10 @@ const LIVE: Topic = Topic {
              with its defaults for the other servers. They do not encode or record, and MediaMTX serves Low-Latency HLS.",
     bound_heading: "Goal",
     goals: &[
-        figure("live-p50", "time from the sender to the picture, median", Unbounded, "s"),
+        figure("live-p50", "time from the sender to the picture, median", AtMost(2.0), "s"),
         figure("live-p95", "its 95th percentile", AtMost(4.0), "s"),
+        figure("live-low-p50", "the median with `low_latency`", AtMost(1.5), "s"),
+        figure("live-low-p95", "its 95th percentile", AtMost(4.0), "s"),
         figure("live-busy-p50", "the median while an upload waits for the same cores", Unbounded, "s"),
         figure("live-busy-p95", "its 95th percentile", AtMost(4.0), "s"),
         figure("live-mediamtx-p50", "the median of MediaMTX", Unbounded, "s"),
@@ -190,7 +192,7 @@ const AUDIENCE: Topic = Topic {
     bound_heading: "Goal",
     goals: &[
         figure("lesson-viewers", "viewers of a lesson who get a picture", AtLeast(5000.0), "viewers"),
-        figure("lesson-start", "their longest time from signing in to the picture", Unbounded, "s"),
+        figure("lesson-start", "their longest time from signing in to the picture", AtMost(10.0), "s"),
         figure("lesson-errors", "their failed requests", AtMost(0.0), "requests"),
         figure("lesson-late", "their late segments", AtMost(0.1), "%"),
         figure("lesson-memory", "peak memory of web-svc with its storage node", AtMost(1024.0), "MiB"),
@@ -207,6 +209,12 @@ const AUDIENCE: Topic = Topic {
             "broadcast-slow-storage",
             "time of a live manifest with / without 300 ms in each storage call",
             AtMost(1.2),
+        ),
+        figure(
+            "broadcast-slow-undisturbed",
+            "viewers without any late segment on that storage, of 200",
+            AtLeast(99.0),
+            "%",
         ),
         figure("cache-lesson-hits", "hits of nginx for 1,000 viewers of a restricted lesson", AtLeast(98.0), "%"),
         figure("cache-lesson-late", "their late segments", AtMost(0.1), "%"),

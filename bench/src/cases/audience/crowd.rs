@@ -60,6 +60,7 @@ pub(super) async fn watch(
     let tally = tally.take();
     println!("answers: {:?}", tally.answers);
     println!("{} watched, and {} of them got {} late segments", tally.watching, tally.disturbed, tally.late);
+    println!("{} requests were told to wait", tally.refusal_times.len());
     anyhow::ensure!(tally.watching > 0, "nobody has watched");
     Ok(Watched {
         cpu_ms_per_viewer_minute: cores * 60_000.0 / f64::from(tally.watching),

@@ -81,12 +81,15 @@ pub(super) fn slow_storage(bench: &Bench) -> anyhow::Result<Outcome> {
     run(async {
         let node = StorageNode::start(None).await;
         let proxy = Proxy::start(node.url.as_str().trim_start_matches("http://").parse()?).await;
-        let mut school = School::open(50, |program| program.arg(format!("--storage=http://{}", proxy.addr))).await?;
+        let mut school = School::open(200, |program| program.arg(format!("--storage=http://{}", proxy.addr))).await?;
         let id = school.begin(bench, Show::Broadcast).await?;
         let usual = watch(bench, &school, &id, None).await?.tally.manifest_times;
         proxy.fault(Fault::Delay(Duration::from_millis(300)));
-        let slow = watch(bench, &school, &id, None).await?.tally.manifest_times;
-        Ok(vec![("broadcast-slow-storage", median_ms(slow) / median_ms(usual))])
+        let slow = watch(bench, &school, &id, None).await?.tally;
+        Ok(vec![
+            ("broadcast-slow-storage", median_ms(slow.manifest_times) / median_ms(usual)),
+            ("broadcast-slow-undisturbed", 100.0 - percent(slow.disturbed, slow.watching)),
+        ])
     })
 }
 

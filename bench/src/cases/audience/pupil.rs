@@ -1,6 +1,11 @@
 //! One signed-in viewer, with the requests of the watch page. It decodes nothing.
 
-use std::{cell::RefCell, collections::BTreeMap, rc::Rc, time::Duration};
+use std::{
+    cell::RefCell,
+    collections::{BTreeMap, VecDeque},
+    rc::Rc,
+    time::Duration,
+};
 
 use serde_json::{Value, json};
 use tokio::{
@@ -17,9 +22,11 @@ use super::{
 
 /// The times of the page.
 const BUFFER: Duration = Duration::from_secs(90);
-const LIVE_LEAD: Duration = Duration::from_millis(1800);
+const LIVE_LEAD: Duration = Duration::from_millis(1500);
 const LIVE_MARGIN_MAX: Duration = Duration::from_secs(4);
-const MANIFEST_PAUSE: Duration = Duration::from_millis(500);
+const LIVE_RESERVE: Duration = Duration::from_millis(400);
+const RECENT_SEGMENTS: usize = 19;
+const MANIFEST_PAUSE: Duration = Duration::from_millis(400);
 const RETRY_PAUSE: Duration = Duration::from_millis(300);
 const BUSY_PAUSE: Duration = Duration::from_secs(5);
 const LESSON_SEGMENT: Duration = Duration::from_secs(4);
@@ -41,6 +48,7 @@ pub(super) struct Tally {
     pub(super) segments: u32,
     pub(super) late: u32,
     pub(super) hits: u32,
+    /// The times of the first manifest, which does not wait for a segment.
     pub(super) manifest_times: Vec<Duration>,
     /// From the arrival to the first picture.
     pub(super) start_times: Vec<Duration>,
@@ -61,6 +69,21 @@ struct Player {
     /// The time at which the next segment has to play.
     due: Instant,
     stalled: Duration,
+    /// The time by which each recent segment was early.
+    reserves: VecDeque<Duration>,
+}
+
+impl Player {
+    /// Plays faster while all recent segments had time to spare, as the page does.
+    fn catch_up(&mut self) {
+        self.reserves.push_back((self.due - LIVE_SEGMENT).saturating_duration_since(Instant::now()));
+        self.reserves.drain(..self.reserves.len().saturating_sub(RECENT_SEGMENTS));
+        let gain = LIVE_SEGMENT / 10;
+        if self.reserves.len() >= 3 && self.reserves.iter().all(|reserve| *reserve > LIVE_RESERVE) {
+            self.due -= gain;
+            self.reserves.iter_mut().for_each(|reserve| *reserve -= gain);
+        }
+    }
 }
 
 impl Pupil {
@@ -111,7 +134,9 @@ impl Pupil {
         let video: Value =
             serde_json::from_slice(&self.get("video", &format!("/api/v1/videos/{id}")).await?.body).ok()?;
         let dash = video["playback"]["dash"].as_str()?;
+        let began = Instant::now();
         let manifest = self.while_busy("first manifest", async || self.site.get(dash).await).await?;
+        self.tally.borrow_mut().manifest_times.push(began.elapsed());
         let quality = manifest.text().split_once(r#"<Representation id=""#)?.1.split('"').next()?;
         let tracks = [quality, "audio-0"].map(|name| dash.replace("manifest.mpd", &format!("1/{name}")));
         let (first, last, lead) = if video["live"].is_object() {
@@ -125,7 +150,8 @@ impl Pupil {
         for number in first..=last {
             self.load(&tracks, &triton_media::segment_file(number)).await?;
         }
-        Some((video, Player { tracks, next: last + 1, due: Instant::now() + lead, stalled: Duration::ZERO }))
+        let due = Instant::now() + lead;
+        Some((video, Player { tracks, next: last + 1, due, stalled: Duration::ZERO, reserves: VecDeque::new() }))
     }
 
     async fn fill_buffer(&self, player: &mut Player) {
@@ -136,22 +162,21 @@ impl Pupil {
     }
 
     async fn follow_edge(&self, dash: &str, player: &mut Player) {
-        let (listed, mut edge) = watch::channel(0);
+        let (listed, mut edge) = watch::channel(player.next - 1);
         let load = async {
             while edge.wait_for(|edge| *edge >= player.next).await.is_ok() {
                 self.load_next(player, LIVE_SEGMENT).await;
+                player.catch_up();
             }
         };
-        join!(self.poll_manifest(dash, listed), load);
+        join!(self.follow_manifest(dash, listed), load);
     }
 
-    async fn poll_manifest(&self, dash: &str, listed: watch::Sender<u32>) {
-        let path = format!("{dash}?broadcast");
-        let mut tag = None;
+    async fn follow_manifest(&self, dash: &str, listed: watch::Sender<u32>) {
         loop {
             let began = Instant::now();
-            let manifest = self.count("manifest", self.site.revalidate(&path, &mut tag).await);
-            self.tally.borrow_mut().manifest_times.push(began.elapsed());
+            let path = format!("{dash}?broadcast&wait_for={}", *listed.borrow() + 1);
+            let manifest = self.get("manifest", &path).await;
             if let Some(edge) = manifest.and_then(|manifest| edge_of(manifest.text())) {
                 listed.send_replace(edge);
             }

@@ -90,12 +90,7 @@ fn measure(bench: &Bench, clip: &Path, model: &str) -> anyhow::Result<[f64; 4]> 
 
 async fn open_room(model: &str) -> anyhow::Result<Room> {
     let room = Room::open(&["--speech-model", model]).await?;
-    reqwest::Client::new()
-        .patch(&room.stream_url)
-        .json(&json!({"live_captions": true}))
-        .send()
-        .await?
-        .error_for_status()?;
+    room.change(&json!({"live_captions": true})).await?;
     let is_ready =
         || async { room.web.client().health().await.is_ok_and(|health| health.speech[0].state == SpeechState::Ready) };
     eventually(MODEL_DEADLINE, is_ready).await;

@@ -9,6 +9,7 @@ use std::{
 
 use anyhow::{Context as _, ensure};
 use serde::Deserialize;
+use serde_json::json;
 use triton_api::rest::video::VideoState;
 use triton_testkit::{Program, clips, free_port};
 
@@ -22,8 +23,12 @@ const LEAD_SECONDS: u32 = 60;
 pub(super) fn beside_other_servers(bench: &Bench) -> anyhow::Result<Figures> {
     let clip = numbered_clip(bench, bench.live.live_seconds);
     let sides = [
-        (["live-p50", "live-p95"], ours(bench, &clip, None).context("TritonTube")?),
-        (["live-busy-p50", "live-busy-p95"], ours(bench, &clip, Some(&long_upload(&clip)?)).context("the upload")?),
+        (["live-p50", "live-p95"], ours(bench, &clip, false, None).context("TritonTube")?),
+        (["live-low-p50", "live-low-p95"], ours(bench, &clip, true, None).context("low latency")?),
+        (
+            ["live-busy-p50", "live-busy-p95"],
+            ours(bench, &clip, false, Some(&long_upload(&clip)?)).context("the upload")?,
+        ),
         (["live-mediamtx-p50", "live-mediamtx-p95"], mediamtx(bench, &clip).context("MediaMTX")?),
         (["live-nginx-p50", "live-nginx-p95"], nginx(bench, &clip).context("nginx-rtmp")?),
     ];
@@ -50,8 +55,9 @@ fn long_upload(clip: &Path) -> anyhow::Result<PathBuf> {
     Ok(upload)
 }
 
-fn ours(bench: &Bench, clip: &Path, upload: Option<&Path>) -> anyhow::Result<[f64; 2]> {
+fn ours(bench: &Bench, clip: &Path, low_latency: bool, upload: Option<&Path>) -> anyhow::Result<[f64; 2]> {
     let room = bench.runtime.block_on(Room::open(&[]))?;
+    bench.runtime.block_on(room.change(&json!({"low_latency": low_latency})))?;
     let upload = upload.map(|file| bench.runtime.block_on(room.web.upload(file)).id);
     let delays = measure(bench, clip, &room.rtmp_url, &room.stream_url)?;
     if let Some(id) = upload {
@@ -82,6 +88,7 @@ fn nginx(bench: &Bench, clip: &Path) -> anyhow::Result<[f64; 2]> {
 pub(super) struct Watched {
     delays_s: Vec<f64>,
     heights: Vec<u32>,
+    stalls: u32,
     /// The time in the clip and the captions of each sample.
     pub(super) captions: Vec<(f64, String)>,
 }
@@ -99,11 +106,17 @@ pub(super) fn watch(seconds: u32, clip: &Path, rtmp_url: &str, address: &str) ->
 }
 
 /// The median and the 95th percentile, in seconds.
-pub(super) fn picture_delays(Watched { delays_s, heights, .. }: &Watched, address: &str) -> anyhow::Result<[f64; 2]> {
+pub(super) fn picture_delays(
+    Watched { delays_s, heights, stalls, .. }: &Watched,
+    address: &str,
+) -> anyhow::Result<[f64; 2]> {
     let mut delays_s = delays_s.clone();
     delays_s.sort_by(f64::total_cmp);
     ensure!(delays_s.first().is_some_and(|least| *least > 0.0), "impossible delays: {delays_s:?}");
     let [least, p50, p95, most] = [0, 50, 95, 100].map(|percent| delays_s[(delays_s.len() - 1) * percent / 100]);
-    println!("{address}: {} samples from {least:.2} to {most:.2} s, in the heights {heights:?}", delays_s.len());
+    println!(
+        "{address}: {} samples from {least:.2} to {most:.2} s, {stalls} stalls, in the heights {heights:?}",
+        delays_s.len()
+    );
     Ok([p50, p95])
 }

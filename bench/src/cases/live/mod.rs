@@ -69,4 +69,9 @@ impl Room {
             (format!("{streams}/{}", text("id")?), [text("rtmp_url")?, text("key")?].join("/"));
         Ok(Self { web, stream_url, rtmp_url })
     }
+
+    async fn change(&self, patch: &Value) -> anyhow::Result<()> {
+        reqwest::Client::new().patch(&self.stream_url).json(patch).send().await?.error_for_status()?;
+        Ok(())
+    }
 }
