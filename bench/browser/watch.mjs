@@ -6,6 +6,7 @@
  *   seconds   how long to watch after the first picture
  *   line      see `traceOf` in traces.mjs. Without it, nothing limits the line
  *   jumps_s   positions to jump to afterwards
+ *   slowdown  the page's processor is this many times slower
  *   viewport  { width, height } of the window. The screen always has 1920 x 1080 pixels
  *   standby   if true, it launches the browser, prints `ready`, and then reads the address from standard input
  */
@@ -25,7 +26,7 @@ const { chromium } = require('playwright-core');
 
 const ARGS = [...FLAGS, '--autoplay-policy=no-user-gesture-required'];
 const SCREEN = { width: 1920, height: 1080 };
-const DEFAULTS = { player: 'ours', seconds: 0, jumps_s: [], viewport: { width: 1280, height: 720 } };
+const DEFAULTS = { player: 'ours', seconds: 0, jumps_s: [], slowdown: 1, viewport: { width: 1280, height: 720 } };
 const BETWEEN_JUMPS_MS = 1000;
 
 const options = { ...DEFAULTS, ...JSON.parse(process.argv[2]) };
@@ -39,6 +40,7 @@ try {
   const page = await browser.newPage({ viewport: options.viewport, screen: SCREEN });
   await page.addInitScript(installProbe);
   await page.addInitScript(dropSavedPositions);
+  if (options.slowdown > 1) await slowDown(page);
   const address = options.standby ? await awaitAddress() : options.address;
   const stepNow = followTrace(page);
   const onLine = async (url) => (trace ? addressOf(await startRelay(url, stepNow)) : url);
@@ -63,6 +65,11 @@ function dropSavedPositions() {
     const isPosition = /\/position(\?|$)/.test(request.url ?? request);
     return isPosition ? Promise.resolve(new Response(null, { status: 204 })) : send(request, init);
   };
+}
+
+async function slowDown(page) {
+  const session = await page.context().newCDPSession(page);
+  await session.send('Emulation.setCPUThrottlingRate', { rate: options.slowdown });
 }
 
 async function awaitAddress() {

@@ -121,21 +121,27 @@ const PLAYER: Topic = Topic {
     method: "Our watch page, hls.js and dash.js play three minutes of generated 720p30 in Chromium, each with an empty \
              cache and through a relay that shapes its line. The other players have their default settings. The mobile \
              lines are eight generated 3G traces, which begin well and then drop. Each is watched for 90 s. The slow \
-             line has 1.5 Mb/s, and the fast one 20 Mb/s. Both have a round trip of 40 ms.",
+             line has 1.5 Mb/s, and the fast one 20 Mb/s. Both have a round trip of 40 ms. The slow device has the \
+             fast line with 100 ms, and its page gets a quarter of the processor's speed.",
     bound_heading: "Goal",
     goals: &[
         ratio("player-waiting", "waiting on mobile lines / the other player that waits less", AtMost(0.8)),
         ratio("player-height", "mean height of the picture on them / the same player", AtLeast(1.0)),
         ratio("player-steady", "height after 10 s on the slow line / the higher of the others", AtLeast(1.0)),
-        ratio("player-visit", "time from the navigation to the picture, fast line / the faster other", AtMost(1.2)),
-        ratio("player-start", "the same from the request of the manifest", AtMost(1.2)),
+        ratio(
+            "player-visit",
+            "time from the navigation to the picture on the fast line: watch page / hls.js",
+            AtMost(1.1),
+        ),
+        ratio("player-embed", "the same for the embed", AtMost(1.1)),
+        ratio("player-slow-visit", "the same for the watch page on a slow device", AtMost(1.0)),
+        ratio("player-slow-embed", "the same for the embed on a slow device", AtMost(1.0)),
+        ratio("player-start", "time from the request of the manifest to the picture / the faster other", AtMost(1.2)),
         ratio("player-jump", "the same for two jumps", AtMost(1.0)),
         figure("player-page", "time from the navigation to the picture, fast line", Unbounded, "s"),
         figure("player-requests", "requests of that visit before the first segment", Unbounded, "requests"),
     ],
     remarks: &[
-        "Our start includes drawing the watch page and decoding 720p. The other players have an empty page, and \
-         dash.js begins with 360p. So the processor limits our start on this line.",
         "The other players ask for the manifest after their code has loaded, and our page asks before. So the time \
          from that request includes the loading of our code, but not of theirs.",
     ],

@@ -41,6 +41,8 @@ pub(crate) struct Viewing {
     pub(crate) seconds: u32,
     /// The positions to jump to afterwards.
     pub(crate) jumps_s: &'static [u32],
+    /// The page's processor is this many times slower.
+    pub(crate) slowdown: u32,
 }
 
 /// The figures of one viewing.

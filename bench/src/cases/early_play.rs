@@ -72,7 +72,8 @@ fn source(dir: &Path, name: &str, options: &str) -> anyhow::Result<PathBuf> {
 
 fn watch(bench: &Bench, source: &Path, line: Option<Line>) -> anyhow::Result<Watched> {
     let web = bench.runtime.block_on(WebService::start_with_default_preset(&[]));
-    let viewer = Viewer::launch(Player::Ours, Viewing { line, seconds: WATCHED_SECONDS, jumps_s: JUMPS_S })?;
+    let viewer =
+        Viewer::launch(Player::Ours, Viewing { line, seconds: WATCHED_SECONDS, jumps_s: JUMPS_S, slowdown: 1 })?;
     let id = bench.runtime.block_on(web.upload(source)).id;
     let playable_s = bench.runtime.block_on(until_playable(&web, id))?.as_secs_f64();
     let seen = viewer.watch(&format!("{}/v/{id}", web.origin))?;

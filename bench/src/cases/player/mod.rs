@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 
 use anyhow::{Context as _, ensure};
 
-use self::served_video::{Round, ServedVideo};
+use self::served_video::{Page, Round, ServedVideo};
 use crate::{
     case_outcome::{Finding, Outcome},
     harness::Bench,
@@ -16,10 +16,13 @@ use crate::{
 
 const SEEDS: RangeInclusive<u32> = 1..=8;
 const TRACE_SECONDS: u32 = 90;
-const STEADY: Viewing = Viewing { line: Some(Line::Steady { kbps: 1500, latency_ms: 40 }), seconds: 12, jumps_s: &[] };
+const STEADY: Viewing =
+    Viewing { line: Some(Line::Steady { kbps: 1500, latency_ms: 40 }), seconds: 12, jumps_s: &[], slowdown: 1 };
 /// The jumps follow the start at once, so that no player has loaded their targets. One is early in its segment, one late.
 const FIRST_VISIT: Viewing =
-    Viewing { line: Some(Line::Steady { kbps: 20_000, latency_ms: 40 }), seconds: 0, jumps_s: &[150, 61] };
+    Viewing { line: Some(Line::Steady { kbps: 20_000, latency_ms: 40 }), seconds: 0, jumps_s: &[150, 61], slowdown: 1 };
+const SLOW_DEVICE: Viewing =
+    Viewing { line: Some(Line::Steady { kbps: 20_000, latency_ms: 100 }), seconds: 0, jumps_s: &[], slowdown: 4 };
 
 pub(super) fn beside_other_players(bench: &Bench) -> anyhow::Result<Outcome> {
     let video = ServedVideo::upload(bench)?;
@@ -29,7 +32,17 @@ pub(super) fn beside_other_players(bench: &Bench) -> anyhow::Result<Outcome> {
 }
 
 pub(super) fn start(bench: &Bench) -> anyhow::Result<Outcome> {
-    Ok(Outcome { findings: first_visits(&ServedVideo::upload(bench)?, bench.rounds)?, ..Outcome::default() })
+    let video = ServedVideo::upload(bench)?;
+    let mut findings = first_visits(&video, bench.rounds)?;
+    for (goal, page, viewing) in [
+        ("player-embed", Page::Embed, Viewing { jumps_s: &[], ..FIRST_VISIT }),
+        ("player-slow-visit", Page::Watch, SLOW_DEVICE),
+        ("player-slow-embed", Page::Embed, SLOW_DEVICE),
+    ] {
+        let ratios = (0..bench.rounds).map(|_| video.start_beside_hls_js(page, viewing));
+        findings.push(Finding { goal, value: Spread::of(ratios.collect::<anyhow::Result<Vec<_>>>()?) });
+    }
+    Ok(Outcome { findings, ..Outcome::default() })
 }
 
 fn first_visits(video: &ServedVideo, count: u32) -> anyhow::Result<Vec<Finding>> {
@@ -38,7 +51,7 @@ fn first_visits(video: &ServedVideo, count: u32) -> anyhow::Result<Vec<Finding>>
     Ok(vec![
         finding("player-page", |round| round.ours.start_s),
         finding("player-requests", |round| f64::from(round.ours.requests_before_media)),
-        finding("player-visit", |round| relative_to_faster(round, |seen| seen.start_s)),
+        finding("player-visit", |round| round.ours.start_s / round.peers[0].start_s),
         finding("player-start", |round| relative_to_faster(round, |seen| seen.start_from_manifest_s)),
         finding("player-jump", |round| relative_to_faster(round, |seen| seen.jumps_s.iter().sum())),
     ])
@@ -60,7 +73,7 @@ fn steady_line(video: &ServedVideo) -> anyhow::Result<Finding> {
 fn mobile_lines(video: &ServedVideo) -> anyhow::Result<[Finding; 2]> {
     let [mut ours, mut hls, mut dash] = [Sums::default(); 3];
     for seed in SEEDS {
-        let viewing = Viewing { line: Some(Line::Trace { seed }), seconds: TRACE_SECONDS, jumps_s: &[] };
+        let viewing = Viewing { line: Some(Line::Trace { seed }), seconds: TRACE_SECONDS, jumps_s: &[], slowdown: 1 };
         let round = video.side_by_side(viewing)?;
         ours.add(&round.ours);
         hls.add(&round.peers[0]);

@@ -22,9 +22,16 @@ pub(super) struct Round {
     pub(super) peers: [Seen; 2],
 }
 
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Page {
+    Watch,
+    Embed,
+}
+
 pub(super) struct ServedVideo {
     web: WebService,
     page_path: String,
+    embed_path: String,
     hls_path: String,
     dash_path: String,
 }
@@ -36,7 +43,13 @@ impl ServedVideo {
             let web = WebService::start_with_default_preset(&["--ladder", "full"]).await;
             let id = web.upload(&clip).await.id;
             let playback = web.ready(id, DEADLINE).await.playback.context("the ready video does not play")?;
-            Ok(Self { web, page_path: format!("/v/{id}"), hls_path: playback.hls, dash_path: playback.dash })
+            Ok(Self {
+                web,
+                page_path: format!("/v/{id}"),
+                embed_path: format!("/embed/{id}?autoplay=1"),
+                hls_path: playback.hls,
+                dash_path: playback.dash,
+            })
         })
     }
 
@@ -62,6 +75,18 @@ impl ServedVideo {
         let ours = watch(Player::Ours)?;
         let peers = [watch(Player::HlsJs)?, watch(Player::DashJs)?];
         Ok(printed(viewing, Round { ours, peers }))
+    }
+
+    /// The time from the navigation to the picture, relative to that of hls.js.
+    pub(super) fn start_beside_hls_js(&self, page: Page, viewing: Viewing) -> anyhow::Result<f64> {
+        let address = match page {
+            Page::Watch => self.address(Player::Ours),
+            Page::Embed => format!("{}{}", self.web.origin, self.embed_path),
+        };
+        let ours = Viewer::launch(Player::Ours, viewing)?.watch(&address)?;
+        let hls = Viewer::launch(Player::HlsJs, viewing)?.watch(&self.address(Player::HlsJs))?;
+        println!("{page:?}, {viewing:?}: {:.2} s, and hls.js {:.2} s", ours.start_s, hls.start_s);
+        Ok(ours.start_s / hls.start_s)
     }
 
     fn address(&self, player: Player) -> String {
