@@ -10,7 +10,7 @@ import { Sender } from './support/sender.mjs';
 import { ADMIN } from './support/session.mjs';
 
 const HLS_JS = createRequire(import.meta.url).resolve('hls.js/dist/hls.light.min.js');
-/** The player joins 1.8 s before the end of the last segment. Stalls, as on a slow machine, add up to 4 s. */
+/** The player joins 1.5 s before the end of the last segment. Stalls, as on a slow machine, add up to 4 s. */
 const LEAD_MAX_S = 6;
 /** Even after many stalls, a player at this distance has left the edge. */
 const BEHIND_S = 10;

@@ -15,6 +15,9 @@ class Media extends EventTarget {
   playbackRate = 1;
   defaultPlaybackRate = 1;
   time_s = 0;
+  bufferEnd_s = 0;
+  readonly played = { length: 1 };
+  readonly buffered = { length: 1, end: () => this.bufferEnd_s };
 
   get currentTime(): number {
     return this.time_s;
@@ -48,15 +51,19 @@ describe('a live player', () => {
   let detach: () => void;
   const lead_s = (): number => edge.listed_s - media.time_s;
 
-  /** Lets the time of some segments pass. */
-  function pass(segments: number, isStalled = false): void {
+  /** Lets the time of some segments pass. Each one arrives `download_ms` after it was listed. */
+  function pass(segments: number, isStalled = false, download_ms = 50): void {
     for (let i = 0; i < segments; i += 1) {
       if (!media.paused && !isStalled) media.time_s += SEGMENT_S * media.playbackRate;
       media.emit('timeupdate');
-      vi.advanceTimersByTime(SEGMENT_S * 1000);
+      vi.advanceTimersByTime(download_ms);
+      media.bufferEnd_s = edge.listed_s;
+      vi.advanceTimersByTime(SEGMENT_S * 1000 - download_ms);
       edge.update(edge.listed_s + SEGMENT_S);
     }
   }
+
+  const reserve_s = (download_ms: number): number => lead_s() - SEGMENT_S - download_ms / 1000;
 
   beforeEach(() => {
     vi.useFakeTimers();
@@ -72,9 +79,25 @@ describe('a live player', () => {
   it('makes up for a short stall by playing faster, and then plays normally', () => {
     pass(2, true);
     expect(media.playbackRate).toBeGreaterThan(1);
-    pass(20);
+    pass(40);
     expect([media.playbackRate, edge.isFollowing]).toEqual([1, true]);
-    expect(lead_s()).toBeCloseTo(2.45, 0.9);
+    expect(lead_s()).toBeLessThan(1.6);
+  });
+
+  it('keeps a small reserve when deliveries become slower, and when they recover', () => {
+    for (const download_ms of [50, 250, 450, 50]) {
+      pass(40, false, download_ms);
+      expect(reserve_s(download_ms), `${download_ms} ms`).toBeGreaterThan(0.15);
+      expect(reserve_s(download_ms), `${download_ms} ms`).toBeLessThan(0.45);
+    }
+  });
+
+  it('keeps the distance that the slowest recent delivery has needed', () => {
+    for (let i = 0; i < 8; i += 1) {
+      pass(9);
+      pass(1, false, 600);
+    }
+    expect(reserve_s(600)).toBeGreaterThan(0.15);
   });
 
   it('jumps to the edge after a long stall', () => {
@@ -154,15 +177,14 @@ describe('a live player', () => {
   });
 });
 
-it('repeated short stalls add distance, and a calm time removes it again', () => {
+it('a short stall adds distance, an interruption does not, and a calm time removes it again', () => {
   const delay = new Delay();
   const first_s = delay.joinAt_s(100);
-  for (const time_ms of [0, 60_000]) delay.noteStall(time_ms, time_ms + 300);
-  delay.noteStall(61_000, 64_000);
+  delay.noteStall(0, 3_000);
   expect(delay.joinAt_s(100)).toBe(first_s);
-  delay.noteStall(65_000, 65_300);
+  delay.noteStall(5_000, 5_300);
   expect(delay.joinAt_s(100)).toBeLessThan(first_s);
-  for (let i = 0; i < 60; i += 1) delay.correct(2);
+  for (let i = 0; i < 120; i += 1) delay.correct(100, 98, 0);
   expect(delay.joinAt_s(100)).toBe(first_s);
 });
 

@@ -1,53 +1,89 @@
 /** Decides how a player keeps its distance from the live edge. Pure. */
 
-/**
- * The distance from the end of a segment that has just been listed. It has to last for the next segment (1.1 s), the wait until
- * server and player notice that one (0.75 s), and its download.
- */
-const LEAD_S = 2.5;
+/** The distance from the end of a segment that has just been listed, until the deliveries show what is needed. */
+const CAUTIOUS_LEAD_S = 2;
 /** The distance from the last listed segment at a start. That segment is half a second old on average. */
-export const START_LEAD_S = 1.8;
+export const START_LEAD_S = 1.5;
+/** The media that should be left when the next segment arrives. Browsers stop a little before the end of their buffer. */
+const RESERVE_S = 0.3;
+/** The length of the shortest segments. */
+const NEEDED_MIN_S = 0.5;
+/** A segment that would have needed more is an interruption, against which no distance helps. */
+export const NEEDED_MAX_S = 4;
+/** The slowest delivery of this time decides. */
+const RECENT_MS = 20_000;
+const DELIVERIES_MIN = 3;
+
+/** Each change of the speed can be audible, so a smaller error stays. */
+const TOLERANCE_S = 0.1;
 /** Faster playback would need half a minute to make up for more. */
 const JUMP_S = 3;
 /** People who are this much later than necessary have left the edge. */
 const NEAR_S = 1.5;
-/** Browsers keep the pitch, so people hardly notice this speed. */
+/** Browsers keep the pitch, so people hardly notice these speeds. */
 export const CATCH_UP_RATE = 1.1;
+export const FALL_BACK_RATE = 0.95;
 
-/** Stalls within this time of each other are a sign of an uneven connection. */
-const STALLS_APART_MS = 30_000;
-/** A longer stall is an interruption, against which no distance helps. */
+/** A longer stall is an interruption, too. */
 const STALL_MAX_MS = 2_000;
 const MARGIN_STEP_S = 0.5;
 const MARGIN_MAX_S = 4;
-const MARGIN_DECAY_S = 0.01;
+const MARGIN_DECAY_S = 0.005;
+
+interface Delivery {
+  /** The time in the broadcast at which the segment begins. */
+  start_s: number;
+  arrived_ms: number;
+}
 
 export class Delay {
-  /** The further distance that an uneven connection needs. */
+  #deliveries: Delivery[] = [];
+  /** The distance that the recent deliveries have needed. Null while there are too few. */
+  #needed_s: number | null = null;
+  /** The further distance after stalls. */
   #margin_s = 0;
-  #stalled_ms = -Infinity;
 
   /** The position at which playback joins a broadcast of this length. */
   joinAt_s(listed_s: number): number {
-    return Math.max(0, listed_s - START_LEAD_S - this.#margin_s);
+    return Math.max(0, listed_s - this.#cautiousLead_s + (CAUTIOUS_LEAD_S - START_LEAD_S));
   }
 
   isNear(lead_s: number): boolean {
-    return lead_s < LEAD_S + this.#margin_s + NEAR_S;
+    return lead_s < this.#cautiousLead_s + NEAR_S;
   }
 
-  /** Call it for each new segment, with the distance from its end. Returns the playback rate until the next one. */
-  correct(lead_s: number): number | 'jump' {
-    const late_s = lead_s - LEAD_S - this.#margin_s;
+  /** Call it when a segment is listed. Returns the playback rate until the next one. */
+  correct(listed_s: number, position_s: number, now_ms: number): number | 'jump' {
+    this.#needed_s = this.#measure(listed_s, now_ms);
     this.#margin_s = Math.max(0, this.#margin_s - MARGIN_DECAY_S);
-    if (late_s > JUMP_S) return 'jump';
-    return late_s > 0 ? CATCH_UP_RATE : 1;
+    const lead_s = listed_s - position_s;
+    if (lead_s - this.#cautiousLead_s > JUMP_S) return 'jump';
+    if (this.#needed_s === null) return lead_s > this.#cautiousLead_s ? CATCH_UP_RATE : 1;
+    const late_s = lead_s - this.#needed_s - this.#margin_s;
+    if (Math.abs(late_s) <= TOLERANCE_S) return 1;
+    return late_s > 0 ? CATCH_UP_RATE : FALL_BACK_RATE;
+  }
+
+  /** Call it when the segment that begins at this time can be played. */
+  noteDelivery(start_s: number, now_ms: number): void {
+    this.#deliveries = this.#deliveries.filter(({ arrived_ms }) => now_ms - arrived_ms < RECENT_MS);
+    this.#deliveries.push({ start_s, arrived_ms: now_ms });
   }
 
   noteStall(began_ms: number, now_ms: number): void {
-    if (now_ms - began_ms > STALL_MAX_MS) return;
-    const isRepeated = began_ms - this.#stalled_ms < STALLS_APART_MS;
-    if (isRepeated) this.#margin_s = Math.min(MARGIN_MAX_S, this.#margin_s + MARGIN_STEP_S);
-    this.#stalled_ms = now_ms;
+    if (now_ms - began_ms <= STALL_MAX_MS) this.#margin_s = Math.min(MARGIN_MAX_S, this.#margin_s + MARGIN_STEP_S);
+  }
+
+  get #cautiousLead_s(): number {
+    return Math.max(CAUTIOUS_LEAD_S, this.#needed_s ?? 0) + this.#margin_s;
+  }
+
+  /** Finds the present distance of a player that would have reached each recent segment just after its arrival. */
+  #measure(listed_s: number, now_ms: number): number | null {
+    const needs_s = this.#deliveries
+      .filter(({ arrived_ms }) => now_ms - arrived_ms < RECENT_MS)
+      .map(({ start_s, arrived_ms }) => listed_s - start_s - (now_ms - arrived_ms) / 1000)
+      .filter((needed_s) => needed_s <= NEEDED_MAX_S);
+    return needs_s.length < DELIVERIES_MIN ? null : Math.max(NEEDED_MIN_S, ...needs_s) + RESERVE_S;
   }
 }

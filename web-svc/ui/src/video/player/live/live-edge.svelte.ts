@@ -1,12 +1,17 @@
 /** Keeps a player at the live edge of a broadcast, unless the person has paused or gone back. */
 
-import { CATCH_UP_RATE, Delay } from './delay';
+import { CATCH_UP_RATE, Delay, FALL_BACK_RATE, NEEDED_MAX_S } from './delay';
 
-/** After this time without a new segment, a player at the edge has nothing left to play. */
+/** After this time without a new segment, a player at the edge has nothing left to play. The server answers sooner. */
 const SILENCE_MS = 4_000;
 const CHECK_MS = 1_000;
 /** A position that is closer to the end would stall at once. */
 const TOO_CLOSE_S = 0.5;
+/** After a start or a jump, segments wait for earlier ones and for the page. That says nothing about later deliveries. */
+const SETTLING_MS = 2_000;
+const DELIVERY_CHECK_MS = 20;
+/** The buffer of the segment before may reach this far into the next one. */
+const OVERLAP_S = 0.1;
 
 export class LiveEdge {
   /** The length of the broadcast so far. */
@@ -25,6 +30,7 @@ export class LiveEdge {
   #stalled_ms: number | null = null;
   #answered_ms = performance.now();
   #grown_ms = performance.now();
+  #sought_ms = performance.now();
   /** Nothing reaches the server, which repeats the last picture. */
   #isInGap = false;
 
@@ -38,11 +44,13 @@ export class LiveEdge {
     on('pause', () => media.readyState > 0 && this.#leave(media));
     // The first click on Play may come long after the page has loaded.
     on('play', () => this.isFollowing && !this.#isNear(media) && this.join());
-    on('waiting', () => (this.#stalled_ms = this.isFollowing && !media.seeking && media.readyState > 0 ? performance.now() : null));
+    on('waiting', () => (this.#stalled_ms = this.isFollowing && !media.seeking && media.played.length > 0 ? performance.now() : null));
     on('playing', () => this.#onPlaying());
     // Shaka restores the rate from before a stall, also after the person has left the edge or the broadcast has ended.
-    media.onratechange = () =>
-      !this.isFollowing && media.playbackRate === CATCH_UP_RATE && (media.playbackRate = media.defaultPlaybackRate);
+    media.onratechange = () => {
+      const isCorrecting = [CATCH_UP_RATE, FALL_BACK_RATE].includes(media.playbackRate);
+      if (isCorrecting && !this.isFollowing) media.playbackRate = media.defaultPlaybackRate;
+    };
     const timer = setInterval(() => this.#checkSilence(media), CHECK_MS);
     this.#media = media;
     return () => {
@@ -59,12 +67,15 @@ export class LiveEdge {
     this.#answered_ms = performance.now();
     this.hasEnded = listed_s === Infinity;
     if (this.hasEnded || listed_s <= this.listed_s) return;
+    const start_s = this.listed_s;
     this.listed_s = listed_s;
     this.#grown_ms = this.#answered_ms;
     const media = this.#media;
     // Media Chrome then reads the range of its seek bar again.
     media?.dispatchEvent(new Event('seekablechange'));
-    if (media && !media.paused && media.readyState > 0) this.#keepUp(media);
+    if (!media || media.paused || media.readyState === 0) return;
+    this.#keepUp(media);
+    if (this.isFollowing && performance.now() - this.#sought_ms > SETTLING_MS) this.#timeDelivery(media, start_s);
   }
 
   /** Goes to the edge and plays from there. */
@@ -84,10 +95,21 @@ export class LiveEdge {
     if (this.#hasGoneBack(media)) return this.#leave(media);
     if (!this.isFollowing && !this.#isNear(media)) return;
     this.isFollowing = true;
-    const correction = this.#delay.correct(this.listed_s - media.currentTime);
+    const correction = this.#delay.correct(this.listed_s, media.currentTime, performance.now());
     if (correction === 'jump') media.currentTime = this.#delay.joinAt_s(this.listed_s);
     media.defaultPlaybackRate = 1;
     media.playbackRate = correction === 'jump' ? 1 : correction;
+  }
+
+  /** No event of the element tells that a segment has arrived. */
+  #timeDelivery(media: HTMLVideoElement, start_s: number): void {
+    const listed_ms = performance.now();
+    const timer = setInterval(() => {
+      const { buffered } = media;
+      const hasArrived = buffered.length > 0 && buffered.end(buffered.length - 1) > start_s + OVERLAP_S;
+      if (hasArrived) this.#delay.noteDelivery(start_s, performance.now());
+      if (hasArrived || performance.now() - listed_ms > NEEDED_MAX_S * 1000) clearInterval(timer);
+    }, DELIVERY_CHECK_MS);
   }
 
   #onPlaying(): void {
@@ -97,6 +119,7 @@ export class LiveEdge {
 
   #onSeeking(media: HTMLVideoElement): void {
     this.#stalled_ms = null;
+    this.#sought_ms = performance.now();
     const joinAt_s = this.#delay.joinAt_s(this.listed_s);
     const isBeyond = media.currentTime > Math.max(joinAt_s, this.listed_s - TOO_CLOSE_S);
     if (this.#hasGoneBack(media)) this.#leave(media);
@@ -123,7 +146,7 @@ export class LiveEdge {
     const isWaiting = media.readyState === 0 || (!media.paused && media.readyState < media.HAVE_FUTURE_DATA);
     const isStalled = isWaiting && now_ms - this.#grown_ms >= SILENCE_MS;
     if (!isStalled) this.interruption = this.#isInGap && this.isFollowing ? 'signal' : null;
-    else if (now_ms - this.#answered_ms > SILENCE_MS - CHECK_MS) this.interruption = 'connection';
+    else if (now_ms - this.#answered_ms > SILENCE_MS) this.interruption = 'connection';
     else this.interruption = this.#isNear(media) ? 'signal' : null;
   }
 }
