@@ -9,7 +9,7 @@ import { ALLOW_DEVICES, FAKE_DEVICES, preview, shownId, shrinkDevices } from './
 import { Sender } from './support/sender.mjs';
 import { ADMIN } from './support/session.mjs';
 
-const HLS_JS = createRequire(import.meta.url).resolve('hls.js/dist/hls.light.min.js');
+const HLS_JS = createRequire(import.meta.url).resolve('hls.js/dist/hls.min.js');
 /** The player joins 1.5 s before the end of the last segment. Stalls, as on a slow machine, add up to 4 s. */
 const LEAD_MAX_S = 6;
 /** Even after many stalls, a player at this distance has left the edge. */
@@ -303,6 +303,8 @@ async function expectHlsJsToPlay(page, playlist) {
   const began_s = await page.evaluate(async (playlist) => {
     window.other = Object.assign(document.createElement('video'), { muted: true });
     window.hls = new window.Hls();
+    window.playlists = [];
+    window.hls.on(window.Hls.Events.LEVEL_LOADED, (_name, { details }) => window.playlists.push(details.url));
     window.hls.loadSource(playlist);
     window.hls.attachMedia(window.other);
     await window.other.play();
@@ -311,4 +313,19 @@ async function expectHlsJsToPlay(page, playlist) {
   await expect.poll(() => page.evaluate(() => window.other.currentTime)).toBeGreaterThan(began_s + 1.5);
   expect(await page.evaluate(() => window.other.videoWidth)).toBeGreaterThan(0);
   expect(await page.evaluate(() => window.hls.latestLevelDetails.live)).toBe(true);
+  expect(await page.evaluate(() => window.playlists.at(-1))).toContain('_HLS_msn=');
+  await page.evaluate(listenToOther);
+  await expect.poll(() => page.evaluate(() => window.loudestTone_hz() / 440), 'the tone of the sender').toBeCloseTo(1, 1);
+}
+
+/** Runs in the page. */
+function listenToOther() {
+  const context = new AudioContext();
+  const analyser = new AnalyserNode(context, { fftSize: 8192 });
+  context.createMediaStreamSource(window.other.captureStream()).connect(analyser);
+  window.loudestTone_hz = () => {
+    const levels = new Uint8Array(analyser.frequencyBinCount);
+    analyser.getByteFrequencyData(levels);
+    return (levels.indexOf(Math.max(...levels)) * context.sampleRate) / analyser.fftSize;
+  };
 }
