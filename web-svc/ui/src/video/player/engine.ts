@@ -13,6 +13,7 @@ import { forgetFirstFiles } from './network/first-files';
 import { listed_s, openWholeLength } from './growing-manifest';
 import { configureLive, LIVE_TYPE } from './live/live-manifest';
 import { loadSegmentsFrom, noteCacheFailure, throughCache } from './network/media-cache';
+import { recoverFromOutages } from './network/weak-line';
 import { keepInitSegments } from './browsers/webkit-on-linux';
 
 export interface EngineEvents {
@@ -164,6 +165,7 @@ export class Engine {
     });
     if (source.live) configureLive(player, this.#events.onListed);
     else if (!source.complete) this.#early = new EarlyPlayback(player, this.#media, source.dash, this.#events.onWait);
+    if (!this.#early) recoverFromOutages(player, this.#media);
     const report = (): void => this.#events.onTracks(this.#qualities(player), player.getAudioTracks());
     this.#media.addEventListener('resize', report, { signal: this.#closed.signal });
     for (const name of ['trackschanged', 'adaptation', 'variantchanged']) player.addEventListener(name, report);
