@@ -3,12 +3,10 @@
 import type { SessionState, User } from './accounts/accounts';
 import { acceptInvitation, getSession, setUp, signIn, signOut } from './accounts/signing-in';
 import { whenSignedOut } from './client';
+import { isIsolated } from '../utilities/routing/isolation';
 import type { NewAccount } from './accounts/invitations';
 
 const RETRY_MS = 5_000;
-
-/** True if another website shows this player in a sandboxed frame, as WordPress does. It has no cookies there, so nobody is signed in. */
-export const isIsolated = globalThis.origin === 'null';
 
 class Session {
   #state: SessionState | null = $state.raw(null);

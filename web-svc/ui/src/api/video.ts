@@ -1,6 +1,5 @@
 /** The types of web-svc's REST API, generated from its OpenAPI document (`npm run types`), and helpers for videos. */
 
-import { m } from '../paraglide/messages';
 import type { components } from './schema';
 
 type Schemas = components['schemas'];
@@ -128,14 +127,6 @@ export function isWaitingHandIn({ hand_in }: Pick<Video, 'hand_in'>): boolean {
 /** The name for a video's byline. The owner of a hand-in is the teacher, who did not make it. */
 export function authorOf({ owner, hand_in, is_handed_in }: Video): string | null {
   return hand_in || is_handed_in ? null : (owner ?? null);
-}
-
-/** A title to start from: the file's name without folders, extension and separators, cut to the server's limit. */
-export function titleFromFileName(name: string): string {
-  const base = name.split(/[\\/]/).pop() ?? name;
-  const stem = base.replace(/\.[A-Za-z0-9]{1,5}$/, '');
-  const words = stem.replace(/[_.]+/g, ' ').replace(/\s+/g, ' ').trim();
-  return [...words].slice(0, TITLE_CHARS_MAX).join('') || m.shell_untitled();
 }
 
 /** The version that plays. During an upgrade, an older web service may answer, which names none. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { titleFromFileName } from '../../src/api/video';
+import { titleFromFileName } from '../../src/video/file-sender/file-title';
 import * as format from '../../src/utilities/format';
 
 describe('durations', () => {

@@ -3,7 +3,7 @@ import { saveLocalPosition } from '../../src/api/library/local-positions';
 import type { Video } from '../../src/api/video';
 import { splitDescription } from '../../src/video/details/description-parts';
 import { joinCues, lineEnd_s, type CueText } from '../../src/library/captions/transcript-lines';
-import { isBegun, resumeAt_s } from '../../src/video/details/resume';
+import { isBegun, resumeAt_s } from '../../src/video/details/resume-point';
 
 describe('a description', () => {
   const parts = (text: string, duration_ms: number | null = 600_000): string =>

@@ -5,7 +5,8 @@ import { getSession } from '../accounts/signing-in';
 import { getVideo, request } from '../client';
 import { spread_ms } from '../overload';
 import { isGone, statusOf } from '../problem';
-import { isIsolated, session } from '../session.svelte';
+import { isIsolated } from '../../utilities/routing/isolation';
+import { session } from '../session.svelte';
 import { connection } from './connection.svelte';
 import { keep, keptKeys, newKey, readKept } from './kept-work';
 

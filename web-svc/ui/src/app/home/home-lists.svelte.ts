@@ -12,7 +12,8 @@ import type { Page } from '../../video/lists/video-pages';
 import { navigation } from '../../utilities/routing/navigation.svelte';
 import { readChoice, saveChoice } from '../../utilities/storage';
 import { m } from '../../paraglide/messages';
-import { isBegun, takeLastWatched } from '../../video/details/resume';
+import { takeLastWatched } from '../../video/details/resume';
+import { isBegun } from '../../video/details/resume-point';
 import { VideoList } from '../../video/lists/video-list.svelte';
 
 /** In a large school, many lessons are live at once. */

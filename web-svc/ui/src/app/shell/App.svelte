@@ -10,7 +10,8 @@
   import { isReachable } from '../../utilities/load-code';
   import { followLink, navigation } from '../../utilities/routing/navigation.svelte';
   import { loginPath, type Route } from '../../utilities/routing/route';
-  import { isIsolated, session } from '../../api/session.svelte';
+  import { isIsolated } from '../../utilities/routing/isolation';
+  import { session } from '../../api/session.svelte';
   import { toaster } from '../../utilities/toast.svelte';
   import { rememberLanguage } from '../../site/mail/remember-language';
   import { PAGES } from './pages';

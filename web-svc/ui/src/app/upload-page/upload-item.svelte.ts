@@ -2,7 +2,8 @@
 
 import { deleteUpload, getVideo, retryVideo, type NewCaption } from '../../api/client';
 import { explain, isGone, RequestFailed, statusOf, type Explanation } from '../../api/problem';
-import { isActive, titleFromFileName, type Video } from '../../api/video';
+import { isActive, type Video } from '../../api/video';
+import { titleFromFileName } from '../../video/file-sender/file-title';
 import { session } from '../../api/session.svelte';
 import { findDuplicate, sendCaptions } from './after-upload';
 import { addSample, rateOf, type Sample } from '../../video/file-sender/transfer';

@@ -7,7 +7,7 @@ import { cutPath, editPath, parseRoute, type Route } from '../../utilities/routi
 import { session } from '../../api/session.svelte';
 import type { PreparedPlayer } from '../../video/player/engine';
 import { requestFirstFiles } from '../../video/player/network/first-files';
-import { resumeAt_s } from '../../video/details/resume';
+import { resumeAt_s } from '../../video/details/resume-point';
 
 /** A pointer that only passes over a card does not load the video. */
 const HOVER_MS = 80;

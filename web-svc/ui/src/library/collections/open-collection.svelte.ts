@@ -20,7 +20,7 @@ import { openQuestions } from '../comments/open-questions';
 import { VideoList } from '../../video/lists/video-list.svelte';
 import { session } from '../../api/session.svelte';
 import { isWithheldHere } from '../../video/audience/reach';
-import { isFinished } from '../../video/details/resume';
+import { isFinished } from '../../video/details/resume-point';
 import { followReports } from '../statistics/progress/follow-reports';
 import type { OwnProgress } from '../statistics/progress/shares';
 import { pins } from './pins.svelte';

@@ -18,7 +18,7 @@ import { followVideo, pollVideo, type Follower } from '../../api/live';
 import { explain, RequestFailed, type Explanation } from '../../api/problem';
 import { isActive, isTranscribing, type Caption, type TextKind, type Video } from '../../api/video';
 import { session } from '../../api/session.svelte';
-import { resumeAt_s } from './resume';
+import { resumeAt_s } from './resume-point';
 
 /** The clock of this device may be a little ahead of the server's. */
 const END_SLACK_MS = 2_000;

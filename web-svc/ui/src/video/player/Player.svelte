@@ -7,7 +7,7 @@
   import { formatLeft } from '../../utilities/format';
   import { singleKeys } from '../../utilities/keyboard/single-keys.svelte';
   import { loadOrExplain } from '../../utilities/load-code';
-  import { isIsolated } from '../../api/session.svelte';
+  import { isIsolated } from '../../utilities/routing/isolation';
   import { m } from '../../paraglide/messages';
   import { reportPlayed } from './network/played-reports';
   import { CaptionChoice, LIVE_LANGUAGE, liveCaption } from './captions/captions.svelte';

@@ -1,7 +1,7 @@
 /** Sorts chosen files into folders and natural order, and gives each video the captions beside it. Pure. */
 
 import type { NewCaption } from '../../../api/client';
-import { titleFromFileName } from '../../../api/video';
+import { titleFromFileName } from '../../../video/file-sender/file-title';
 import { isCaptionFile, isHiddenName, mayBeVideo } from '../../../video/file-sender/dropped-files';
 
 export interface ChosenVideo {

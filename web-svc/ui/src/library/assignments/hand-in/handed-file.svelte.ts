@@ -2,7 +2,7 @@
 
 import { deleteUpload } from '../../../api/client';
 import { isGone, statusOf, RequestFailed } from '../../../api/problem';
-import { titleFromFileName } from '../../../api/video';
+import { titleFromFileName } from '../../../video/file-sender/file-title';
 import { addSample, rateOf, type Sample } from '../../../video/file-sender/transfer';
 import { forgetUpload, hashStart, isSameFile, rememberUpload, type UnfinishedUpload } from '../../../video/file-sender/unfinished-uploads';
 import { createUpload, findOffset, sendFile, type Transfer } from '../../../video/file-sender/upload-request';
