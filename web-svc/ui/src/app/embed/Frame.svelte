@@ -75,21 +75,6 @@
 </main>
 
 <style>
-  :global(html:has(.embed-frame)) {
-    overflow: hidden;
-    background: #000;
-    scrollbar-gutter: auto;
-  }
-
-  main {
-    position: fixed;
-    inset: 0;
-    display: grid;
-    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
-    background: #000;
-    color: var(--media-text);
-  }
-
   p {
     display: grid;
     place-items: center;

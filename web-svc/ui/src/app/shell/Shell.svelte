@@ -38,7 +38,7 @@
 {:else if isPlain}
   <div class="plain">
     <header><Brand /></header>
-    <main id="main" tabindex="-1" bind:this={main}>{@render children()}</main>
+    <main class="plain-content" id="main" tabindex="-1" bind:this={main}>{@render children()}</main>
     {#if site.current.legal_url}<footer><LegalLink /></footer>{/if}
   </div>
 {:else}
@@ -63,44 +63,5 @@
 <style>
   main:focus {
     outline: none;
-  }
-
-  .plain {
-    display: grid;
-    grid-template: auto 1fr / minmax(0, 1fr);
-    min-height: 100dvh;
-    padding-inline: env(safe-area-inset-left) env(safe-area-inset-right);
-    /* Pictures can be behind the content. */
-    isolation: isolate;
-    background: var(--surface);
-  }
-
-  .plain > header {
-    display: flex;
-    padding: var(--space-4) var(--space-6);
-  }
-
-  /* Leaves room for the picture beside the form. */
-  .plain > header > :global(.brand) {
-    max-width: 24rem;
-  }
-
-  .plain > main {
-    padding: 0 var(--space-4);
-  }
-
-  .plain > footer {
-    padding: var(--space-2) var(--space-4) var(--space-4);
-  }
-
-  /* Aligned with the content. */
-  @media (max-width: 39.99rem) {
-    .plain > header {
-      padding-inline: var(--space-4);
-    }
-
-    .plain > footer {
-      padding-inline: var(--space-2);
-    }
   }
 </style>

@@ -12,6 +12,12 @@ import '../../components/styles/overlays.css';
 import '../../components/styles/grids.css';
 import '../../components/styles/cards.css';
 import '../../components/styles/table.css';
+import '../../video/player/start/stage.css';
+import '../../video/player/device/turned-phone.css';
+import '../../library/guest/guest-layout.css';
+import '../watch/watch-layout.css';
+import '../embed/embed-layout.css';
+import '../shell/plain-frame.css';
 import '../../components/styles/zoom.css';
 import '../../components/styles/contrast.css';
 

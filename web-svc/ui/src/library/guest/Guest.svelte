@@ -67,12 +67,6 @@
 </LinkGate>
 
 <style>
-  .guest {
-    width: min(75rem, 100%, calc((100dvh - 13rem) * 16 / 9));
-    min-width: min(100%, 40rem);
-    margin: var(--space-2) auto var(--space-10);
-  }
-
   .ghost {
     border-radius: var(--radius-l);
     background: var(--fill);
@@ -98,18 +92,6 @@
   }
 
   @media (max-width: 39.99rem) {
-    .guest {
-      --player-radius: 0;
-
-      margin-top: 0;
-    }
-
-    /* The picture reaches the edges of the screen. */
-    .guest > :global(:first-child) {
-      width: auto;
-      margin-inline: calc(-1 * var(--space-4));
-    }
-
     .about .button {
       flex: 1 0 100%;
     }

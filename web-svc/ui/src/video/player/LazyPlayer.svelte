@@ -3,7 +3,6 @@
   import { explain } from '../../api/problem';
   import { thumbnailUrl, type Playback, type Video } from '../../api/video';
   import Notice from '../../components/feedback/Notice.svelte';
-  import './device/turned-phone.css';
   import type { PreparedPlayer } from './engine';
   import { untilFirstFilesRequested } from './network/first-files';
   import { PlayerState } from './player-state.svelte';
@@ -88,52 +87,6 @@
 </div>
 
 <style>
-  /* Pages change the size with these properties. */
-  .stage {
-    position: relative;
-    width: 100%;
-    height: var(--player-height, auto);
-    max-height: var(--player-max-height, calc(100dvh - 11rem));
-    overflow: hidden;
-    border-radius: var(--player-radius, var(--radius-l));
-    background: #000;
-    color: var(--media-text);
-    aspect-ratio: var(--player-shape, 16 / 9);
-  }
-
-  .embedded {
-    height: 100%;
-    max-height: none;
-    border-radius: 0;
-    aspect-ratio: auto;
-  }
-
-  /* Full screen shows the whole page, so that it continues with the next video. `.room` is the placeholder until that has loaded. */
-  :global(:root:fullscreen) {
-    --notch-widths: env(safe-area-inset-left) env(safe-area-inset-right);
-
-    overflow: hidden;
-  }
-
-  :global(:root:fullscreen :is(.stage, .room)) {
-    position: fixed;
-    z-index: var(--layer-menu);
-    inset: 0;
-    width: 100% !important;
-    height: 100%;
-    max-height: none;
-    margin: 0 !important;
-    border-radius: 0;
-    background: #000;
-    animation: none !important;
-    aspect-ratio: auto;
-  }
-
-  /* In many browsers, `fixed` means fixed to the next container. */
-  :global(:root:fullscreen .sheet) {
-    container: none;
-  }
-
   img {
     position: absolute;
     inset: 0;
