@@ -61,9 +61,11 @@ async fn begin(
     };
     timeout(SLICE_TIME / 2, read_until_sound(publisher, writer, &mut first)).await.unwrap_or(Ok(()))?;
     let (key, sound) = (publisher.key(), first.last().filter(|tag| !tag.is_video));
-    let (video, slot, key_hash) = match claim_run(app, key, sound, open.as_ref()).await {
+    let (video, slot, key_hash) = match Box::pin(claim_run(app, key, sound, open.as_ref())).await {
         // The broadcast has ended just now, or the stream has changed.
-        Err(refused) if refused.error.kind() == ProblemType::Conflict => claim_run(app, key, sound, None).await?,
+        Err(refused) if refused.error.kind() == ProblemType::Conflict => {
+            Box::pin(claim_run(app, key, sound, None)).await?
+        }
         claimed => claimed?,
     };
     let Some(run) = Run::new(app, &video, Some(key_hash), slot) else { return Ok(None) };
