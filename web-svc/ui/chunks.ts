@@ -15,13 +15,14 @@ const POPULAR_IMPORTERS_MIN = 3;
  */
 export const GROUPS: Rolldown.CodeSplittingGroup[] = [
   { name: 'first', tags: ['$initial'] },
+  { name: 'engine', test: /src\/video\/player\/engine\./ },
+  { name: 'page', test: /src\/app\/start\/mount-page\./ },
   {
     name: (id, graph) => (isCommon(id, graph) ? 'common' : null),
     test: /paraglide|node_modules\/lucide|src\/(api|utilities)\/|components\/(Dialog|Question)\./,
     minShareCount: 4,
   },
   { name: 'watch', test: /src\/app\/watch\/Watch\.svelte|src\/video\/player\/(PlayerError\.svelte|chapters|captions\/caption-cues)/ },
-  { name: 'engine', test: /src\/video\/player\/(engine|loader)\./ },
   { name: 'words', test: /src\/library\/search\/(marked-words|Marked)\./ },
   { name: 'transcript', test: /src\/library\/captions\/(correct-captions|transcript-lines)\./ },
   {

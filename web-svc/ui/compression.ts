@@ -7,6 +7,7 @@ import type { Plugin, Rollup } from 'vite';
 
 const LIMIT_KIB = 80;
 const BEST = { level: 9 };
+export const PAGE = '/src/app/start/mount-page.ts';
 const HOME_PAGE = '/src/app/home/Home.svelte';
 
 /** web-svc sends `NAME.gz` in place of `NAME` to browsers that accept it. */
@@ -16,8 +17,8 @@ export function compression(): Plugin {
     apply: 'build',
     generateBundle(_options, bundle) {
       const chunks = Object.values(bundle).filter((file) => file.type === 'chunk');
-      const first = chunks.filter((chunk) => chunk.isEntry);
-      if (!first.some((chunk) => chunk.moduleIds.some((id) => id.endsWith(HOME_PAGE)))) this.error(`${HOME_PAGE} is not in the first file`);
+      const first = [...chunks.filter((chunk) => chunk.isEntry), chunkOf(PAGE, chunks)];
+      if (!first.includes(chunkOf(HOME_PAGE, chunks))) this.error(`${HOME_PAGE} is not in the first files`);
       const bytes = withImports(first, chunks).reduce((sum, chunk) => sum + gzipSync(chunk.code, BEST).length, 0);
       const message = `The home page loads ${(bytes / 1024).toFixed(1)} KiB of compressed JavaScript. The limit is ${LIMIT_KIB} KiB.`;
       if (bytes > LIMIT_KIB * 1024) this.error(message);
@@ -29,6 +30,12 @@ export function compression(): Plugin {
       await Promise.all(contents.map(({ name, data }) => writeFile(path.join(dir, name), data)));
     },
   };
+}
+
+export function chunkOf(module: string, all: Rollup.OutputChunk[]): Rollup.OutputChunk {
+  const chunk = all.find(({ moduleIds }) => moduleIds.some((id) => id.endsWith(module)));
+  if (!chunk) throw new Error(`no file contains ${module}`);
+  return chunk;
 }
 
 export function withImports(first: Rollup.OutputChunk[], all: Rollup.OutputChunk[]): Rollup.OutputChunk[] {

@@ -1,6 +1,7 @@
 /** Typed requests to web-svc on the same origin. */
 
 import { launch, launchHeaders } from '../utilities/routing/launch';
+import { takeEarlyResponse } from './early-answer';
 import { whileBusy } from './overload';
 import { noAnswer, parseProblem, RequestFailed } from './problem';
 import type { components, paths } from './schema';
@@ -221,7 +222,8 @@ async function requestOnce(url: string | Request, init: RequestInit, timeout_ms:
   }
   let response: Response;
   try {
-    response = await fetch(url, { ...init, ...launchCredentials(url, init), signal: stop.signal });
+    const early = takeEarlyResponse(url);
+    response = (early && (await early)) ?? await fetch(url, { ...init, ...launchCredentials(url, init), signal: stop.signal });
   } catch (error) {
     if (isAborted(error)) throw error;
     void connection.check();

@@ -50,6 +50,7 @@
   });
 
   function followLoading(element: HTMLMediaElement): void {
+    isLoaded = element.readyState > 0;
     element.addEventListener('loadedmetadata', () => (isLoaded = true));
     element.addEventListener('emptied', () => (isLoaded = false));
   }

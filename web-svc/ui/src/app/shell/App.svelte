@@ -23,7 +23,8 @@
   import Shell from './Shell.svelte';
   import { site } from '../../components/branding/site.svelte';
   import { uploadStatus } from '../../video/file-sender/upload-status.svelte';
-  import { prepareCode, prepareFirstPage, prepareVideo } from '../watch/prepare';
+  import { dropFirstPlayer } from '../../video/player/start/first-player';
+  import { prepareCode, prepareVideo } from '../watch/prepare';
 
   interface Props {
     /** The course of a learning platform has its own frame and fewer pages. */
@@ -51,7 +52,7 @@
   // A sandboxed frame cannot read the answer to the check.
   if (!isIsolated) connection.watch();
   void session.load();
-  prepareFirstPage(navigation.route);
+  const firstPath = location.pathname;
 
   $effect(() => void show(navigation.route));
 
@@ -71,6 +72,7 @@
   });
 
   async function show(route: Route): Promise<void> {
+    if (location.pathname !== firstPath) dropFirstPlayer();
     try {
       const { default: Page } = await pages[route.page]();
       const left = shown && shown.path !== location.pathname ? shown.path : null;
@@ -82,6 +84,7 @@
       if (!PLAYS_ON.includes(route.page) && document.fullscreenElement) void document.exitFullscreen();
       if (LISTS.includes(route.page)) prepareCode();
     } catch (error) {
+      dropFirstPlayer();
       if (!shown) failure = error;
       // After an update of the server, the files of the old page are gone. Without a connection, a reload would only end uploads.
       else if (await isReachable()) location.reload();

@@ -1,8 +1,6 @@
-import { mount } from 'svelte';
-import App from '../shell/App.svelte';
-import { language } from '../../utilities/language.svelte';
-import { JOIN_PATH } from '../../utilities/routing/route';
-import { site } from '../../components/branding/site.svelte';
+/** The entry of every visit. It is small, because the player of a first video starts before the page. */
+
+import { startFirstVideo } from './first-video';
 import '../../components/styles/tokens.css';
 import '../../components/styles/base.css';
 import '../../components/styles/shell.css';
@@ -21,12 +19,5 @@ import '../shell/plain-frame.css';
 import '../../components/styles/zoom.css';
 import '../../components/styles/contrast.css';
 
-const target = document.getElementById('app');
-if (!target) throw new Error('index.html has no #app element');
-
-site.start();
-
-const isLaunch = location.pathname.startsWith('/lti/') && location.pathname !== JOIN_PATH;
-const root = isLaunch ? import('../course/Launch.svelte').then((code) => code.default) : App;
-
-void Promise.all([root, language.start()]).then(([Root]) => mount(Root, { target }));
+// The page works without that head start.
+void startFirstVideo().finally(() => import('./mount-page'));

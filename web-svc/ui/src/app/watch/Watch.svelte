@@ -20,6 +20,7 @@
   import type { Tab } from './panel/SidePanel.svelte';
   import { takePrepared } from './prepare';
   import { keepPosition, storePosition } from '../../video/details/resume';
+  import { isPortrait, startsByItself, THEATRE } from './first-look';
   import NoVideo from './NoVideo.svelte';
   import ResumeNote from './ResumeNote.svelte';
   import VideoDetails from './VideoDetails.svelte';
@@ -42,7 +43,6 @@
   }
   const { id, start_s, q, collection, comment, missing, cover, note, resumeAt }: Props = $props();
 
-  const THEATRE = 'theatre';
   const TAB = 'watch-tab';
 
   // App.svelte creates the page anew for each video.
@@ -51,9 +51,7 @@
   const player = new PlayerState();
   const video = $derived(watched.video);
   const resume_s = $derived(video ? (resumeAt?.((video.duration_ms ?? 0) / 1000) ?? watched.resume_s) : 0);
-  const isPortrait = $derived((video?.height ?? 0) > (video?.width ?? 0));
-  // People who follow a link to a comment read first.
-  const autoplay = untrack(() => Boolean(cover) || (!comment && (navigator.userActivation?.hasBeenActive ?? false)));
+  const autoplay = untrack(() => Boolean(cover) || startsByItself(comment));
 
   /** Everything else waits for the first picture, but not for ever. */
   const PATIENCE_MS = 1_500;
@@ -177,7 +175,7 @@
     <TryAgain onLoad={() => void watched.load()} />
   </Notice>
 {:else}
-  <div class="watch" class:portrait={isPortrait} data-theatre={inTheatre || undefined}>
+  <div class="watch" class:portrait={isPortrait(video)} data-theatre={inTheatre || undefined}>
     <div class="player">
       {#if !video}
         <div class="room" role="status" aria-label={m.watch_loading()}></div>

@@ -2,11 +2,9 @@
 
 import { getVideo, whenVideoChanges, type TaggedVideo } from '../../api/client';
 import { isEncoded, type Video } from '../../api/video';
-import { launch } from '../../utilities/routing/launch';
 import { cutPath, editPath, parseRoute, type Route } from '../../utilities/routing/route';
 import { session } from '../../api/session.svelte';
 import type { PreparedPlayer } from '../../video/player/engine';
-import { requestFirstFiles } from '../../video/player/network/first-files';
 import { resumeAt_s } from '../../video/details/resume-point';
 
 /** A pointer that only passes over a card does not load the video. */
@@ -14,8 +12,6 @@ const HOVER_MS = 80;
 const IDLE_MS = 1_500;
 /** After this time, the video may have changed. */
 const FRESH_MS = 30_000;
-
-const PAGES_WITH_PLAYER: Route['page'][] = ['guest', 'guest-collection', 'embed', 'embed-link', 'embed-collection', 'embed-collection-link'];
 
 type WatchRoute = Extract<Route, { page: 'watch' }>;
 
@@ -35,17 +31,6 @@ let timer: ReturnType<typeof setTimeout> | undefined;
 export function prepareCode(): void {
   const savesData = 'connection' in navigator && (navigator.connection as { saveData?: boolean }).saveData;
   if (!savesData && matchMedia('(hover: hover)').matches) setTimeout(() => void loadCode(), IDLE_MS);
-}
-
-/** Gives the player a head start, if a visit begins with a video. early-requests.js has asked for its code. */
-export function prepareFirstPage(route: Route): void {
-  if (PAGES_WITH_PLAYER.includes(route.page)) void loadCode();
-  if (route.page !== 'watch') return;
-  const tagged = firstVideo(route);
-  requestFirstFiles(tagged, (video) => startOf(video, route.start_s));
-  keep(route, tagged, Promise.resolve(null));
-  // early-requests.js does not know the pages of a course.
-  if (launch.token) void loadCode();
 }
 
 /** For the document: follows the pointer and the focus to the links of videos. */
@@ -81,21 +66,12 @@ export function dropPrepared(id: string): void {
 
 whenVideoChanges((video) => dropPrepared(video.id));
 
-async function firstVideo({ id, collection }: WatchRoute): Promise<TaggedVideo> {
-  const video = await window.earlyAnswers?.video;
-  return video?.id === id && video.etag ? { video, tag: video.etag } : getVideo(id, undefined, collection);
-}
-
 function prepare(route: WatchRoute): void {
   const { id, start_s, collection } = route;
   if (prepared?.id === id && prepared.start_s === start_s && prepared.collection === collection && prepared.until_ms > Date.now()) return;
   void prepared?.player.then((unused) => unused?.player.destroy());
   const tagged = getVideo(id, undefined, collection);
   const player = loadBeginning(tagged, start_s).catch(() => null);
-  keep(route, tagged, player);
-}
-
-function keep({ id, start_s, collection }: WatchRoute, tagged: PreparedVideo['tagged'], player: PreparedVideo['player']): void {
   const current = { id, start_s, collection, tagged, player, until_ms: Date.now() + FRESH_MS };
   prepared = current;
   // The page then asks again, because the error may be over.

@@ -51,6 +51,7 @@ export function keepPosition(media: HTMLVideoElement, save: (position_s: number,
     generation = loadedGenerations.get(media);
   };
 
+  if (!media.paused) saveLater(SAVE_EVERY_MS);
   media.addEventListener('timeupdate', read, { signal });
   media.addEventListener('playing', () => saveLater(SAVE_EVERY_MS), { signal });
   media.addEventListener('seeked', () => saveLater(AFTER_SEEK_MS), { signal });

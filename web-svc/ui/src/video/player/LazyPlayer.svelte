@@ -4,8 +4,8 @@
   import { thumbnailUrl, type Playback, type Video } from '../../api/video';
   import Notice from '../../components/feedback/Notice.svelte';
   import type { PreparedPlayer } from './engine';
-  import { untilFirstFilesRequested } from './network/first-files';
   import { PlayerState } from './player-state.svelte';
+  import { takeFirstPlayer } from './start/first-player';
 
   interface Props {
     video: Video;
@@ -46,7 +46,8 @@
   }: Props = $props();
 
   // Most of the page's weight is the player, so it loads while people see the poster.
-  const playerModule = untilFirstFilesRequested().then(() => import('./Player.svelte'));
+  const playerModule = import('./Player.svelte');
+  const first = untrack(() => takeFirstPlayer(playback, start_s));
   let stage: HTMLElement | undefined = $state();
 
   const WIDE = 16 / 9;
@@ -58,7 +59,16 @@
   const picture = $derived(poster ?? posterUrl());
 
   onMount(() => {
-    const observed = { player, code: playerModule, live: Boolean(video.live), autoplay_ms: autoplay ? performance.now() : null };
+    if (stage) first?.moveInto(stage);
+    // Without controls, nobody could stop it.
+    playerModule.catch(() => first?.close());
+    return () => first?.close();
+  });
+
+  onMount(() => {
+    const own_ms = autoplay ? performance.now() : null;
+    const autoplay_ms = first && !first.options.waitsForPage ? first.autoplay_ms : own_ms;
+    const observed = { player, code: playerModule, live: Boolean(video.live), autoplay_ms };
     const reporting = import('./network/experience').then(
       (loaded) => stage && loaded.reportExperience(stage, observed),
       () => null,
@@ -79,7 +89,7 @@
   {/if}
   {#await playerModule then { default: Player }}
     {#if stage}
-      <Player {video} {playback} {stage} {start_s} {autoplay} {embeddedFrom} {player} {prepared} {inTheatre} {onTheatre} {onChapters} {onMissing} />
+      <Player {video} {playback} {stage} {start_s} {autoplay} {embeddedFrom} {player} {prepared} {first} {inTheatre} {onTheatre} {onChapters} {onMissing} />
     {/if}
   {:catch error}
     <div class="failed"><Notice error={explain(error)} /></div>

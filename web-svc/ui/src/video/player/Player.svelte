@@ -1,17 +1,15 @@
 <script lang="ts">
   import { Play, VolumeX } from 'lucide';
-  import { onMount, tick, untrack } from 'svelte';
+  import { mount, onMount, tick, unmount, untrack } from 'svelte';
   import { captionName } from '../../api/captions/caption-names';
   import { isEncoded, thumbnailUrl, type Playback, type Video } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
   import { formatLeft } from '../../utilities/format';
   import { singleKeys } from '../../utilities/keyboard/single-keys.svelte';
   import { loadOrExplain } from '../../utilities/load-code';
-  import { isIsolated } from '../../utilities/routing/isolation';
   import { m } from '../../paraglide/messages';
   import { reportPlayed } from './network/played-reports';
   import { CaptionChoice, LIVE_LANGUAGE, liveCaption } from './captions/captions.svelte';
-  import CaptionTrack from './captions/CaptionTrack.svelte';
   import { addChapterTrack, chapterAt } from './chapters';
   import { isForFocusedControl, perform } from './controls/actions';
   import Controls from './controls/Controls.svelte';
@@ -20,7 +18,6 @@
   import { audioToChoose, DescriptionChoice, hasDescribedAudio, isDescribed, unlockSpeech } from './descriptions/description-choice.svelte';
   import LockScreen from './device/LockScreen.svelte';
   import { hideControlsOnTap } from './device/paused-taps';
-  import { rememberedSpeed, setSpeed } from './device/speed';
   import { revealWhenTurned } from './device/turned-phone';
   import { editionOf } from './edition';
   import type { PreparedPlayer } from './engine';
@@ -28,6 +25,9 @@
   import { playerLanguage, spinOnlyWhileLoading } from './media-chrome';
   import type { PlayerState } from './player-state.svelte';
   import PlayerError from './PlayerError.svelte';
+  import type { FirstPlayer } from './start/first-player';
+  import { beginsSilenced, createMedia } from './start/media-element';
+  import TextTracks from './TextTracks.svelte';
   import ViewingAids from './ViewingAids.svelte';
 
   // LazyPlayer.svelte describes them.
@@ -41,12 +41,14 @@
     embeddedFrom: string | null;
     player: PlayerState;
     prepared: Promise<PreparedPlayer | null> | null;
+    /** The player that has started before the page. */
+    first: FirstPlayer | null;
     inTheatre: boolean | null;
     onTheatre(): void;
     onChapters: (() => void) | null;
     onMissing(): Promise<boolean>;
   }
-  const { video, playback, stage, start_s, autoplay, embeddedFrom, player, prepared, inTheatre, onTheatre, onChapters, onMissing }: Props = $props();
+  const { video, playback, stage, start_s, autoplay, embeddedFrom, player, prepared, first, inTheatre, onTheatre, onChapters, onMissing }: Props = $props();
 
   /** How long the word for a key press stays over the picture. */
   const FLASH_MS = 900;
@@ -74,18 +76,15 @@
 
   // svelte-ignore state_referenced_locally
   const wasLive = Boolean(video.live);
-  // The sender's microphone would pick up the sound of the preview.
-  // svelte-ignore state_referenced_locally
-  const muted = (autoplay && !navigator.userActivation?.hasBeenActive) || (wasLive && video.can_manage);
   // svelte-ignore state_referenced_locally
   const loader = new Loader({
     start_s,
     autoplay,
     prepared,
+    first,
     source: () => ({ ...playback, duration_s: total_s, complete: isEncoded(video), live: isLive }),
     onMissing,
   });
-  loader.silenced = muted;
   const captions = $derived(playback.live_captions ? [...video.captions, liveCaption()] : video.captions);
   const isAudioDescribed = $derived(hasDescribedAudio(loader.audioTracks));
   const hasDescriptions = $derived(isAudioDescribed || Boolean(video.descriptions?.length));
@@ -104,11 +103,22 @@
   });
 
   onMount(() => {
+    const element = first?.media ?? createMedia(video);
+    loader.silenced = first && !first.options.waitsForPage ? first.isSilenced : beginsSilenced(video, autoplay);
+    if (!first || first.options.waitsForPage) element.muted ||= loader.silenced;
+    element.oncanplay = () => (loader.failure = null);
+    element.onvolumechange = onVolumeChange;
+    controller?.prepend(element);
+    media = element;
+    const tracks = mount(TextTracks, { target: element, props: { shown: () => ({ video, playback }), loader, onMissing } });
+    return () => void unmount(tracks);
+  });
+
+  onMount(() => {
     const timer = setTimeout(() => (isPictureLate = true), CONTROLS_WAIT_MS);
     return () => clearTimeout(timer);
   });
 
-  $effect(() => (media && !wasLive ? setSpeed(media, rememberedSpeed()) : undefined));
   $effect(() => (media ? loader.attach(media) : undefined));
   $effect(() => {
     const edition = editionOf(video, wasLive);
@@ -121,7 +131,7 @@
   // The last report is sent when the props are already gone.
   let reportAddress: string | null | undefined;
   $effect(() => void (reportAddress = playback.played));
-  $effect(() => (media ? reportPlayed(media, () => reportAddress, { isLive: wasLive }) : undefined));
+  $effect(() => (media ? reportPlayed(media, () => reportAddress, { isLive: wasLive, countsEarlier: true }) : undefined));
   $effect(() => (media ? addChapterTrack(media, video.chapters, total_s) : undefined));
   $effect(() => {
     if (controller) controller.fullscreenElement = document.documentElement;
@@ -229,26 +239,6 @@
   ondblclick={onDoubleClick}
   {@attach (node: HTMLElement) => node.setAttribute('aria-label', m.player_name({ title: video.title }))}
 >
-  <!-- Without `crossorigin`, an isolated player has neither captions nor preview pictures. -->
-  <!-- svelte-ignore a11y_media_has_caption -->
-  <video
-    slot="media"
-    bind:this={media}
-    crossorigin={isIsolated ? 'anonymous' : undefined}
-    playsinline
-    preload="metadata"
-    {muted}
-    oncanplay={() => (loader.failure = null)}
-    onvolumechange={onVolumeChange}
-  >
-    {#if playback.storyboard}
-      <!-- Cuts change the storyboard, but not its address. -->
-      {#key video.duration_ms}<track kind="metadata" label="thumbnails" src={playback.storyboard} default />{/key}
-    {/if}
-    {#if loader.hasOwnTracks}
-      {#each video.captions as caption (caption.language)}<CaptionTrack {caption} {onMissing} />{/each}
-    {/if}
-  </video>
   {#if playback.poster && !player.hasPicture}
     <img slot="poster" src={poster} alt="" />
   {/if}
@@ -324,12 +314,12 @@
     display: block;
   }
 
-  video {
+  media-controller > :global(video) {
     /* The top bar covers a part of the window. */
     scroll-margin-top: calc(var(--topbar) + var(--space-4));
   }
 
-  video,
+  media-controller > :global(video),
   img {
     width: 100%;
     height: 100%;
@@ -359,14 +349,14 @@
   }
 
   /* The browser draws captions only where CaptionLayer.svelte cannot. Its own size would be unreadable on a phone. */
-  video::cue {
+  media-controller > :global(video::cue) {
     background: rgb(var(--caption-ground, 8 14 15) / var(--caption-opacity, 0.78));
     color: var(--caption-colour, var(--media-text));
     font-family: var(--caption-font, var(--font));
     font-size: max(100% * var(--caption-scale, 1), var(--caption-size-min, 1rem));
   }
 
-  video::-webkit-media-text-track-container {
+  media-controller > :global(video::-webkit-media-text-track-container) {
     transform: translateY(calc(-1 * var(--bar-height, 0px)));
     transition: transform var(--bar-transition);
   }

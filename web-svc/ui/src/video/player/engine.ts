@@ -131,6 +131,7 @@ export class Engine {
   /** The part of the video that exists so far. */
   #made_s = Infinity;
   #early: EarlyPlayback | null = null;
+  #plays = false;
   #endAirPlay: (() => void) | null = null;
   readonly #closed = new AbortController();
 
@@ -154,6 +155,7 @@ export class Engine {
   /** Loads a video, and plays it as soon as there is a picture if `play` is true. */
   async load(source: Source, play: boolean): Promise<void> {
     const { player } = this;
+    this.#plays = play;
     if (!player) return this.#loadNative(source, play);
     if (source.media_url && !this.#prepared) loadSegmentsFrom(source.media_url, player);
     player.configure('manifest.dash', {
@@ -171,7 +173,7 @@ export class Engine {
     for (const name of ['trackschanged', 'adaptation', 'variantchanged']) player.addEventListener(name, report);
     try {
       await player.attach(this.#media);
-      await this.#begin(player, source, play);
+      await this.#begin(player, source);
       endPrefetching(player);
       this.#endAirPlay = offerToAirPlay(this.#media, source.hls);
       player.addEventListener('error', (event) => this.#onError(player, (event as ShakaErrorEvent).detail));
@@ -179,6 +181,12 @@ export class Engine {
       if (isBusy(error)) this.#events.onBusy();
       else if (!isInterrupted(error)) this.#fail(error);
     }
+  }
+
+  /** Plays a video that has begun to load without playing. */
+  play(): void {
+    this.#plays = true;
+    void this.#play();
   }
 
   /** Null gives the choice back to the player. */
@@ -215,9 +223,9 @@ export class Engine {
     return this.#early?.hasEarly ? withActiveSize(qualities, this.#media.videoWidth, this.#media.videoHeight) : qualities;
   }
 
-  async #begin(player: shaka.Player, source: Source, play: boolean): Promise<void> {
+  async #begin(player: shaka.Player, source: Source): Promise<void> {
     const beginning = this.#beginningOf(source);
-    if (play) void this.#play();
+    if (this.#plays) void this.#play();
     const type = source.live ? LIVE_TYPE : this.#early?.type;
     try {
       await player.load(this.#early?.address ?? beginning ?? source.dash, startOf(source), type);
@@ -225,7 +233,7 @@ export class Engine {
       if (!beginning || isInterrupted(error)) throw error;
       // It may have failed long before somebody opened the video.
       await player.load(source.dash, startOf(source));
-      if (play) void this.#play();
+      if (this.#plays) void this.#play();
     }
   }
 

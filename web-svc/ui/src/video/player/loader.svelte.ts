@@ -6,10 +6,11 @@ import { loadedGenerations } from '../../api/video';
 import type { AudioTrack } from './controls/audio-tracks';
 import type { Quality } from './controls/quality';
 import { differs, matchingTime_s, type Edition } from './edition';
-import { Engine, type PreparedPlayer, type Source } from './engine';
+import { Engine, type EngineEvents, type PreparedPlayer, type Source } from './engine';
 import type { Failure } from './network/failure';
 import { START_LEAD_S } from './live/delay';
 import { LiveEdge } from './live/live-edge.svelte';
+import type { FirstPlayer } from './start/first-player';
 
 /** If the same address goes missing again this soon, another request does not help. */
 const RENEWAL_PAUSE_MS = 60_000;
@@ -25,6 +26,8 @@ interface Options {
   start_s?: number;
   autoplay: boolean;
   prepared: Promise<PreparedPlayer | null> | null;
+  /** Has begun to load the video into the same element. */
+  first?: FirstPlayer | null;
   source(): Omit<Source, 'start_s'>;
   onMissing(): Promise<boolean>;
 }
@@ -52,6 +55,7 @@ export class Loader {
   /** The position at which the next attempt starts. */
   #from: { time_s: number; playing: boolean };
   #prepared: Promise<PreparedPlayer | null> | null;
+  #first: FirstPlayer | null;
   #attempt = $state(0);
   #media: HTMLVideoElement | null = null;
   #engine: Engine | null = null;
@@ -69,6 +73,7 @@ export class Loader {
     this.#options = options;
     this.#from = { time_s: options.start_s ?? 0, playing: options.autoplay };
     this.#prepared = options.prepared;
+    this.#first = options.first ?? null;
     this.edge.isFollowing = options.start_s === undefined;
   }
 
@@ -82,9 +87,10 @@ export class Loader {
     if (source.live && untrack(() => this.edge.isFollowing)) source.start_s = -START_LEAD_S;
     if (source.dash !== this.#address) this.#renewed_ms = -Infinity;
     this.#address = source.dash;
-    const loaded = Promise.all([this.#prepared, this.#released]).then(async ([first]) => {
-      if (isOver) return first?.player.destroy();
-      const engine = new Engine(media, first, {
+    const first = this.#first;
+    const loaded = Promise.all([this.#prepared, first?.engine, this.#released]).then(async ([prepared, running]) => {
+      if (isOver) return running ? running.close() : prepared?.player.destroy();
+      const events: EngineEvents = {
         onTracks: (qualities, audioTracks) => {
           this.qualities = qualities;
           this.audioTracks = audioTracks;
@@ -94,15 +100,18 @@ export class Loader {
         onSilenced: () => (this.silenced = true),
         onListed: (listed_s, isInGap) => this.edge.update(listed_s, isInGap),
         onWait: (left_s) => (this.wait_s = left_s),
-      });
+      };
+      const engine: Engine = running ?? new Engine(media, prepared, events);
       this.#engine = engine;
       loadedGenerations.set(media, source.generation ?? undefined);
       this.hasOwnTracks = engine.player !== null;
       // The preview of an editor can open over the page's player.
       window.triton ??= { player: engine.player, video: media };
-      await engine.load(source, playing);
+      first?.handOver(events);
+      if (!running) await engine.load(source, playing);
+      else if (playing && first?.options.waitsForPage) engine.play();
     });
-    this.#prepared = null;
+    this.#prepared = this.#first = null;
     this.#media = media;
     overload.isQueued = untrack(() => this.isQueued);
     media.addEventListener('loadedmetadata', this.#leaveQueue);
@@ -129,6 +138,7 @@ export class Loader {
     };
     const events = ['waiting', 'seeking', 'playing', 'pause'];
     for (const name of events) media.addEventListener(name, check);
+    untrack(check);
     return () => {
       for (const name of events) media.removeEventListener(name, check);
       clearInterval(wait);

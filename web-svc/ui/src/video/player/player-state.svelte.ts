@@ -1,5 +1,6 @@
 /** The reactive state of a player. Other parts of the page can also seek with it. */
 
+import { untrack } from 'svelte';
 import { gently } from '../../utilities/routing/scroll';
 import type { Loader } from './loader.svelte';
 
@@ -47,6 +48,8 @@ export class PlayerState {
   attach(media: HTMLVideoElement, loader: Loader | null = null): () => void {
     const read = (event: Event): void => this.#read(media, event.type === 'playing');
     for (const name of EVENTS) media.addEventListener(name, read);
+    // The first player may have begun long ago.
+    if (media.readyState > 0 || !media.paused || media.muted) untrack(() => this.#read(media, media.played.length > 0));
     this.media = media;
     this.loader = loader;
     return () => {

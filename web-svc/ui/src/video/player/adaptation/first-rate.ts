@@ -31,10 +31,10 @@ function rememberedRate_bps(remembered: string | null, now_ms: number): number |
   return rate_bps > 0 && now_ms - saved_ms < REMEMBERED_MS ? rate_bps : null;
 }
 
-/** The rate while the last large script was loading. Scripts from the cache have no size. */
+/** The rate while the largest script was loading. Later ones may share the line with segments. Scripts from the cache have no size. */
 function scriptRate_bps(scripts: FileTiming[]): number | null {
-  const large = scripts.filter(({ transferSize }) => transferSize >= LARGE_BYTES).at(-1);
-  if (!large) return null;
+  const [large] = [...scripts].sort((a, b) => b.transferSize - a.transferSize);
+  if (!large || large.transferSize < LARGE_BYTES) return null;
   const meanwhile = scripts.filter(({ responseEnd }) => responseEnd > large.requestStart && responseEnd <= large.responseEnd);
   const bytes = meanwhile.reduce((sum, { transferSize }) => sum + transferSize, 0);
   return (bytes * 8 * 1000) / Math.max(1, large.responseEnd - large.requestStart);

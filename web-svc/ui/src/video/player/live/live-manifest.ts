@@ -22,7 +22,8 @@ shaka.media.ManifestParser.registerParserByMime(LIVE_TYPE, () => {
   const stopped = new AbortController();
   parser.start = async (address, player) => {
     // The next request follows anyway.
-    const onError = (error: shaka.util.Error): void => player.onError(Object.assign(error, { severity: shaka.util.Error.Severity.RECOVERABLE }));
+    const onError = (error: shaka.util.Error): void =>
+      player.onError(Object.assign(error, { severity: shaka.util.Error.Severity.RECOVERABLE }));
     const manifest = await start(address, Object.assign(Object.create(player) as typeof player, { onError }));
     void follow(parser, player, manifest.presentationTimeline, stopped.signal);
     return manifest;

@@ -1,12 +1,10 @@
-/** Requests the manifest and the first segments while the player's code still loads. The browser's cache keeps the segments for it. */
+/** Requests the first segments before the player's code runs. The browser's cache keeps the segments for it. */
 
-import { isEncoded, type Playback, type Video } from '../../../api/video';
+import { isEncoded, type Video } from '../../../api/video';
 import { chooseRung, segmentLength_s } from '../adaptation/choice';
 import { guessedRate_bps, usefulHere } from '../adaptation/clues';
 import { throughCache } from './media-cache';
 
-/** After this time, the player asks by itself. */
-const MANIFEST_MS = 10_000;
 /** After this time, the video may have changed. */
 const KEPT_MS = 30_000;
 
@@ -14,40 +12,22 @@ let quality = '';
 const unwanted = new AbortController();
 const manifests = new Map<string, Promise<string | null>>();
 
-let requested: Promise<void> = Promise.resolve();
-
-/** The page and the player repeat or explain all requests that fail. */
-export function requestFirstFiles(loading: Promise<{ video: Video }>, startOf: (video: Video) => number): void {
-  if (!('MediaSource' in window || 'ManagedMediaSource' in window)) return;
+/** Returns the downloads of the segments when they have begun. The player repeats or explains all requests that fail. */
+export async function requestFirstFiles(video: Video, start_s: number): Promise<Promise<unknown>[]> {
+  const hasMediaSource = 'MediaSource' in window || 'ManagedMediaSource' in window;
+  const early = window.headStart?.answer;
   // The beginning of a growing video would be out of date soon.
-  requested = loading
-    .then(({ video }) => (video.playback && isEncoded(video) ? request(video.playback, startOf(video)) : undefined))
-    .catch(() => undefined);
-}
-
-/** Wait for it before the player's code runs. That keeps the page busy for so long that the segments can arrive meanwhile. */
-export function untilFirstFilesRequested(): Promise<void> {
-  return requested;
-}
-
-async function request({ dash, media_url }: Playback, start_s: number): Promise<void> {
-  const loading = loadManifest(dash).catch(() => null);
-  manifests.set(dash, loading);
+  if (!early || !hasMediaSource || !video.playback || !isEncoded(video)) return [];
+  const { dash, media_url } = video.playback;
+  manifests.set(dash, early.manifest);
   setTimeout(() => manifests.delete(dash), KEPT_MS);
-  const text = await loading;
-  if (!text) return;
-  for (const file of firstFilesIn(text, start_s)) {
+  const text = await early.manifest;
+  if (!text || unwanted.signal.aborted) return [];
+  return firstFilesIn(text, start_s).map((file) =>
     fetch(throughCache(new URL(file, new URL(dash, location.href)).href, media_url), { signal: unwanted.signal })
       .then((response) => response.arrayBuffer())
-      .catch(() => undefined);
-  }
-}
-
-async function loadManifest(dash: string): Promise<string | null> {
-  const early = window.earlyAnswers;
-  if (early && (await early.video)?.playback?.dash === dash) return early.manifest;
-  const response = await fetch(dash, { signal: AbortSignal.timeout(MANIFEST_MS) });
-  return response.ok ? response.text() : null;
+      .catch(() => undefined),
+  );
 }
 
 /** The player has to begin with this rendition, unless it is empty. */

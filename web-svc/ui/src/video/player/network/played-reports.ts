@@ -24,6 +24,8 @@ interface Options {
   isLive?: boolean;
   /** True for attendance and grades, which count each part once. */
   isRepeatable?: boolean;
+  /** True if the playback before the call counts, too. */
+  countsEarlier?: boolean;
 }
 
 /** A view begins after this much playback, or after half of a shorter video. */
@@ -66,6 +68,10 @@ export function reportPlayed(media: HTMLMediaElement, address: () => string | nu
   };
 
   mark();
+  if (options.countsEarlier && media.played.length > 0) {
+    const position_ms = Math.round(media.played.start(0) * 1000);
+    last = { position_ms, at_ms: performance.now() - (media.currentTime * 1000 - position_ms), isMoving: true };
+  }
   for (const name of ['timeupdate', 'playing', 'seeking', 'seeked']) media.addEventListener(name, step, { signal });
   for (const name of ['loadedmetadata', 'emptied']) media.addEventListener(name, mark, { signal });
   media.addEventListener('pause', send, { signal });
