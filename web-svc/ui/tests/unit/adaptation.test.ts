@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chooseRung, rungInstead, segmentLength_s } from '../../src/video/player/adaptation/choice';
+import { chooseRung, rungAfterJump, rungInstead, segmentLength_s } from '../../src/video/player/adaptation/choice';
 import { Download } from '../../src/video/player/adaptation/download';
 import { firstRate_bps, rememberedText } from '../../src/video/player/adaptation/first-rate';
 import { Throughput } from '../../src/video/player/adaptation/throughput';
@@ -47,6 +47,11 @@ describe('the choice of a quality', () => {
   it('is more modest if the viewer has to wait for a long segment', () => {
     expect(chosen(240, 20_000, 0, 10)).toBe(720);
     expect(chosen(240, 20_000, 10, 10)).toBe(1080);
+  });
+
+  it('is one lower after a jump, unless the line is so fast that nobody would notice', () => {
+    const afterJump = (height: number, line_kbps: number) => rungAfterJump(RUNGS, rungOf(height), situation(line_kbps, 0)).height;
+    expect([afterJump(1080, 20_000), afterJump(1080, 100_000), afterJump(240, 500)]).toEqual([720, 1080, 240]);
   });
 
   it('learns the length of long segments from the manifest', () => {

@@ -40,6 +40,8 @@ const SLOW_BUFFER_SHARE = 0.8;
 const SLOW_SEGMENTS = 1.5;
 /** A new request needs a new connection, so it must save at least this time. */
 const SAVED_MIN_S = 0.5;
+/** People notice a jump that is this much quicker. */
+const NOTICED_S = 0.15;
 
 /** The segments of a copied video can be long, because they follow the keyframes of its original. The video comes first in a manifest. */
 export function segmentLength_s(manifest: string): number {
@@ -58,6 +60,12 @@ export function chooseRung<T extends Rung>(rungs: T[], present: Rung | undefined
     return rung.video_bps * stretch + rung.audio_bps <= budget_bps * (isUpgrade ? 1 : STAYING_FACTOR);
   };
   return rungs.filter(fits).at(-1) ?? rungs[0];
+}
+
+/** People wait for the whole first segment after a jump. That one is a rung lower if they notice the gain. */
+export function rungAfterJump<T extends Rung>(rungs: T[], chosen: T, { line_bps, segment_s }: Situation): T {
+  const lower = rungs[rungs.indexOf(chosen) - 1];
+  return lower && (chosen.video_bps - lower.video_bps) * segment_s > line_bps * NOTICED_S ? lower : chosen;
 }
 
 /** Returns the rung that should replace a running download, or `present` if that should go on. */

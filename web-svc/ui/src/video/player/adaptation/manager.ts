@@ -2,7 +2,7 @@
 
 import type shaka from 'shaka-player/dist/shaka-player.dash-es2021.js';
 import { firstQuality, forgetFirstFiles } from '../network/first-files';
-import { chooseRung, rungInstead, type Rung, type Situation } from './choice';
+import { chooseRung, rungAfterJump, rungInstead, type Rung, type Situation } from './choice';
 import { usefulHere } from './clues';
 import { lineRate_bps, progressOf } from './line';
 import type { Size } from './useful-sizes';
@@ -116,7 +116,11 @@ export class QualityManager implements shaka.extern.AbrManager {
     };
     const onSeeking = (): void => {
       // The jump to the start position must keep the segment that is being loaded for it.
-      if (this.#hasBegun && this.#buffered_s() === 0) this.trySuggestStreams();
+      if (!this.#hasBegun || this.#buffered_s() > 0) return;
+      const options = this.#options();
+      const situation = this.#situation();
+      const chosen = chooseRung(options, this.#present(), situation);
+      if (chosen) this.#switchTo?.(rungAfterJump(options, chosen, situation).variant);
     };
     const timer = setInterval(() => this.#checkDownload(), CHECK_MS);
     this.#media?.addEventListener('seeking', onSeeking, { signal });
