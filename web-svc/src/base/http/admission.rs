@@ -18,7 +18,7 @@ use tokio::{
     runtime::Handle,
     sync::Semaphore,
     task::{spawn_blocking, yield_now},
-    time::{Instant, sleep_until, timeout},
+    time::{Instant, sleep, sleep_until, timeout},
 };
 use triton_api::rest::{statistics::route::is_player_report, video::route::MEDIA_PREFIX};
 use triton_http::{
@@ -40,17 +40,23 @@ const CLOSED_TICKS: u32 = 10;
 const TICKS_PER_FURTHER_ADMISSION: u32 = 4;
 /// Media come first from this delay on. Storing a live segment takes dozens of steps, and each of them waits so long.
 const BUSY_DELAY: Duration = Duration::from_millis(4);
+/// Players give up on an answer after ten seconds.
+const QUEUE_WAIT_MAX: Duration = Duration::from_secs(9);
+/// If the first viewer in the queue has waited this long, newcomers are told at once that the service is full.
+const LONG_QUEUE: Duration = Duration::from_secs(7);
 const RETRY_AFTER_SECONDS: u32 = 5;
 /// Each report of refusals is a log line, and a write to etcd.
 const REPORT_PAUSE: SignedDuration = SignedDuration::from_mins(1);
 
 /// Extracts the mark of a request whose client is short of connections.
-pub(crate) type Shortage = Option<Extension<FewConnectionsLeft>>;
+pub type Shortage = Option<Extension<FewConnectionsLeft>>;
 
 /// Cloning is cheap.
 #[derive(Debug, Clone)]
-pub(crate) struct Admission {
+pub struct Admission {
     gate: Arc<Mutex<Gate>>,
+    /// The first of the waiting viewers holds it. Tokio passes it on in the order of arrival.
+    queue: Arc<tokio::sync::Mutex<()>>,
     /// On a busy service, each thread begins one other request in a round of the scheduler. Media need no permit.
     others: Arc<Semaphore>,
 }
@@ -64,26 +70,50 @@ pub struct Gate {
     pub calm_ticks: Option<u32>,
     pub admitted_in_tick: u32,
     pub refused_at: Option<Timestamp>,
+    /// The arrival of the viewer who is first in the queue, or was that last.
+    pub first_arrived: Option<Instant>,
 }
 
 impl Admission {
-    pub(crate) fn new(delay_max: Option<Duration>) -> Self {
+    pub fn new(delay_max: Option<Duration>) -> Self {
         let gate = Gate { delay_max, ..Gate::default() };
         Self {
             gate: Arc::new(Mutex::new(gate)),
+            queue: Arc::default(),
             others: Arc::new(Semaphore::new(Handle::current().metrics().num_workers())),
         }
     }
 
-    /// Call it for the first request of a player.
-    pub(crate) fn admit_viewer(&self, shortage: Shortage) -> Result<(), ApiError> {
-        let mut gate = self.lock();
-        if shortage.is_none() && gate.admit() {
+    /// Call it for the first request of a player. After an overload, viewers are admitted in the order of their arrival.
+    pub async fn admit_viewer(&self, shortage: Shortage) -> Result<(), ApiError> {
+        if shortage.is_none() && self.wait_for_admission().await {
             return Ok(());
         }
+        let mut gate = self.lock();
         gate.refused_at = Some(Timestamp::now());
         metrics::counter!("triton_viewers_refused_total").increment(1);
         Err(busy())
+    }
+
+    /// A refused player returns only after seconds, and then competes with newcomers again. So a short wait is better.
+    async fn wait_for_admission(&self) -> bool {
+        if self.lock().calm_ticks.is_none() {
+            return true;
+        }
+        let arrived = Instant::now();
+        let is_queue_long = self.lock().first_arrived.is_some_and(|first| arrived - first > LONG_QUEUE);
+        if is_queue_long && self.queue.try_lock().is_err() {
+            return false;
+        }
+        let wait = async {
+            let _first = self.queue.lock().await;
+            self.lock().first_arrived = Some(arrived);
+            while !self.lock().admit() {
+                self.lock().refused_at = Some(Timestamp::now());
+                sleep(TICK / 2).await;
+            }
+        };
+        timeout(QUEUE_WAIT_MAX, wait).await.is_ok()
     }
 
     /// Measures the load for ever, and tells operators about refusals.
@@ -126,7 +156,7 @@ impl Admission {
         }
     }
 
-    fn lock(&self) -> MutexGuard<'_, Gate> {
+    pub fn lock(&self) -> MutexGuard<'_, Gate> {
         self.gate.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

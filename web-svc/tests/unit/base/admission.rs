@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use web_svc::base::http::admission::Gate;
+use tokio::time::{Instant, sleep};
+use web_svc::base::http::admission::{Admission, Gate};
 
 /// The number of 1,000 newcomers who are admitted after some slow ticks and some calm ones.
 fn admitted(slow_ticks: usize, calm_ticks: usize, connections: usize) -> usize {
@@ -26,4 +27,36 @@ fn slow_machine_without_a_crowd_refuses_nobody() {
 #[test]
 fn admissions_rise_slowly_after_an_overload() {
     assert_eq!([10, 100, 150].map(|ticks| admitted(3, ticks, 5000)), [0, 22, 1000]);
+}
+
+/// A service that admits nobody until the test changes its gate.
+fn overloaded() -> Admission {
+    let admission = Admission::new(Some(Duration::from_millis(100)));
+    admission.lock().calm_ticks = Some(0);
+    admission
+}
+
+/// Returns true if a viewer who arrives after this time is admitted, and the whole seconds of their wait.
+async fn arrive(admission: &Admission, after_ms: u64) -> (bool, u64) {
+    sleep(Duration::from_millis(after_ms)).await;
+    let arrived = Instant::now();
+    (admission.admit_viewer(None).await.is_ok(), arrived.elapsed().as_secs())
+}
+
+#[tokio::test(start_paused = true)]
+async fn free_place_goes_to_the_viewer_who_has_waited_longest() {
+    let admission = overloaded();
+    let admit_one = async {
+        sleep(Duration::from_millis(2010)).await;
+        admission.lock().calm_ticks = Some(14);
+    };
+    let (later, earlier, ()) = tokio::join!(arrive(&admission, 2020), arrive(&admission, 0), admit_one);
+    assert_eq!([earlier, later], [(true, 2), (false, 9)]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn long_queue_refuses_newcomers_at_once_until_it_is_gone() {
+    let admission = overloaded();
+    let answers = tokio::join!(arrive(&admission, 0), arrive(&admission, 8000), arrive(&admission, 10_000));
+    assert_eq!(answers, ((false, 9), (false, 0), (false, 9)));
 }

@@ -60,7 +60,7 @@ pub(super) async fn dash(
 ) -> Result<Response, ApiError> {
     let is_open_player = live_waits::is_reload(&uri);
     if !is_open_player && !is_growing(&app, &playable).await? {
-        app.admission.admit_viewer(shortage)?;
+        app.admission.admit_viewer(shortage).await?;
     }
     let broadcast = playable.broadcast(BroadcastRecord::GENERATION).filter(|_| is_open_player);
     if let Some(broadcast) = broadcast.or(playable.playing_broadcast()) {
@@ -90,7 +90,7 @@ pub(super) async fn hls(
     shortage: Shortage,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
-    app.admission.admit_viewer(shortage)?;
+    app.admission.admit_viewer(shortage).await?;
     let playlist = match playable.playing_broadcast() {
         Some(broadcast @ BroadcastRecord { format: Some(format), .. }) => {
             format.hls_master(BroadcastRecord::GENERATION, broadcast.has_captions())
