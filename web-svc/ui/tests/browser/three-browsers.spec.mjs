@@ -45,7 +45,7 @@ for (const [name, open] of Object.entries(BROWSERS)) {
     const folder = await mkdtemp(path.join(site.installation.dir, 'browser-'));
     site.visitor = new Visitor(await open(folder));
 
-    for (const step of [signIn, upload, playWhileEncoded, seek, pickQualities, showCaptions, watchBroadcast]) {
+    for (const step of [signIn, upload, playWhileEncoded, seek, pickQualities, showCaptions, beginWithVideo, watchBroadcast]) {
       await test.step(step.name, () => step(site));
     }
   });
@@ -127,6 +127,14 @@ async function showCaptions({ browser, visitor }) {
 function expectClearCaptions({ driver }, { isFullScreen }) {
   const cues = CUES.map(({ text }) => ({ text: text.replace(/<.*?>/g, ''), isClear: true }));
   return expect.poll(() => driver.evaluate(readCaptions)).toMatchObject({ isFullScreen, hasControls: true, cues });
+}
+
+/** The player starts before the page, which then moves its element. */
+async function beginWithVideo({ installation, visitor, video }) {
+  await visitor.driver.visit(`${installation.url}/embed/${video.split('/')[1]}?autoplay=1&loop=1&t=7`);
+  await visitor.find(`${PLAYER}/video`);
+  await visitor.until('the video', ({ isPlaying }) => isPlaying);
+  await visitor.playsOn();
 }
 
 async function watchBroadcast(site) {
