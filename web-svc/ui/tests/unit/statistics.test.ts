@@ -58,6 +58,8 @@ it('each report has the times of one version, and names it', async () => {
 
 it('the time between the last update and a seek counts', async () => {
   const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+  // The first position was read with the real clock.
+  media.dispatchEvent(new Event('loadedmetadata'));
   await play(4);
   clock.mockReturnValue(240);
   media.played = { length: 1, start: () => 0, end: () => 4.2 };
