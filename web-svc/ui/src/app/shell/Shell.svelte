@@ -36,7 +36,7 @@
 {#if isEmbed}
   {@render children()}
 {:else if isPlain}
-  <div class="plain">
+  <div class="plain-frame">
     <header><Brand /></header>
     <main class="plain-content" id="main" tabindex="-1" bind:this={main}>{@render children()}</main>
     {#if site.current.legal_url}<footer><LegalLink /></footer>{/if}
