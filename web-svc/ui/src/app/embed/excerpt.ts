@@ -53,6 +53,8 @@ export function playExcerpt(media: HTMLMediaElement, options: ExcerptOptions): (
   on('ended', finish);
   on('seeking', () => (place = media.currentTime <= stop_s ? 'before' : 'beyond'));
   on('play', () => place === 'stopped' && !media.seeking && rewind());
+  // The first player may have come this far already.
+  if (media.ended) finish();
   return () => {
     closed.abort();
     clearTimeout(timer);

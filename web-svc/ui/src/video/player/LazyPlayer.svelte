@@ -68,7 +68,7 @@
   onMount(() => {
     const own_ms = autoplay ? performance.now() : null;
     const autoplay_ms = first && !first.options.waitsForPage ? first.autoplay_ms : own_ms;
-    const observed = { player, code: playerModule, live: Boolean(video.live), autoplay_ms };
+    const observed = { player, firstMedia: first?.media, code: playerModule, live: Boolean(video.live), autoplay_ms };
     const reporting = import('./network/experience').then(
       (loaded) => stage && loaded.reportExperience(stage, observed),
       () => null,

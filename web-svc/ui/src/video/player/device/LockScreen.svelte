@@ -25,6 +25,11 @@
   const hasChapters = $derived(video.chapters.length > 0);
   const second = $derived(Math.floor(player.time_s));
 
+  // The first player has begun before this component.
+  $effect(() => {
+    if (player.media?.played.length) isOwner = true;
+  });
+
   $effect(() => (isOwner ? register(session, handlersOf(player, { isLive, hasChapters }, onAction)) : undefined));
 
   $effect(() => {

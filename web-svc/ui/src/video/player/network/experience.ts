@@ -12,6 +12,8 @@ type Activity = 'idle' | 'playing' | 'waiting';
 
 export interface Observed {
   player: Pick<PlayerState, 'media' | 'loader'>;
+  /** The element of a first player, which can play before `player` has it. */
+  firstMedia?: HTMLVideoElement;
   /** The download of the player's code. */
   code: Promise<unknown>;
   live: boolean;
@@ -70,11 +72,11 @@ class Meter {
 
   constructor(observed: Observed) {
     this.#observed = observed;
-    const { autoplay_ms, player } = observed;
+    const { autoplay_ms } = observed;
     this.#awaitsAutoplay = autoplay_ms !== null;
     if (autoplay_ms !== null) {
       // The video may have begun before this file arrived.
-      const played = player.media?.played;
+      const played = this.#media?.played;
       const played_ms = played?.length ? (played.end(0) - played.start(0)) * 1000 : 0;
       this.#addWait(Math.max(0, this.#updated_ms - autoplay_ms - played_ms));
     }
@@ -83,7 +85,8 @@ class Meter {
 
   update(): void {
     this.#countTime();
-    const { media, loader } = this.#observed.player;
+    const media = this.#media;
+    const { loader } = this.#observed.player;
     if (loader?.failure && !this.#showsFailure) this.fail(loader.failure.kind);
     this.#showsFailure = Boolean(loader?.failure);
     if (media?.readyState) this.#awaitsAutoplay = false;
@@ -124,6 +127,10 @@ class Meter {
     }).catch(() => undefined);
   }
 
+  get #media(): HTMLVideoElement | undefined {
+    return this.#observed.player.media ?? this.#observed.firstMedia;
+  }
+
   #countTime(): void {
     const now_ms = performance.now();
     const step_ms = Math.min(now_ms - this.#updated_ms, STEP_MS_MAX);
@@ -139,7 +146,8 @@ class Meter {
   }
 
   #activityNow(): Activity {
-    const { media, loader } = this.#observed.player;
+    const media = this.#media;
+    const { loader } = this.#observed.player;
     if (media && this.#isMoving(media)) return 'playing';
     // Browsers delay videos in hidden tabs. A broadcast without a signal has nothing to deliver.
     if (document.hidden || loader?.edge.interruption === 'signal') return 'idle';
