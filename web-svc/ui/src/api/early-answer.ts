@@ -23,8 +23,8 @@ declare global {
   }
 }
 
-/** After this time, the answer may be out of date. */
-const FRESH_MS = 30_000;
+/** After this time, the answer may be out of date, and the time limit of its request is near. */
+const FRESH_MS = 15_000;
 
 let isTaken = false;
 

@@ -131,6 +131,8 @@ test('on a slow line, the side panel waits for the second segment', async ({ ins
   await dropLongTimers(page);
   await page.addInitScript(() => {
     localStorage.setItem('line rate', `800000 ${Date.now()}`);
+    // The first player would replace it with the rate of loopback.
+    Storage.prototype.setItem = () => undefined;
     Object.defineProperty(navigator, 'userActivation', { value: { hasBeenActive: true } });
   });
   let isPanelRequested = false;
@@ -160,7 +162,7 @@ test('a request that hangs is repeated, and an outage bans no quality', async ({
   await session.visit(`/v/${id}`);
   await untilLoaded(page);
   await page.evaluate(() => void window.triton.video.play());
-  await page.waitForFunction(() => window.triton.video.currentTime > 2);
+  await page.waitForFunction(() => window.triton.video.currentTime > 6);
 
   expect(attempts[1].at_ms - attempts[0].at_ms, 'less than the usual limit of a request').toBeLessThan(9000);
   expect(attempts[4].address).toBe(attempts[0].address);

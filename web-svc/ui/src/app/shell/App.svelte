@@ -23,7 +23,7 @@
   import Shell from './Shell.svelte';
   import { site } from '../../components/branding/site.svelte';
   import { uploadStatus } from '../../video/file-sender/upload-status.svelte';
-  import { dropFirstPlayer } from '../../video/player/start/first-player';
+  import { dropFirstPlayer, expectAdoption } from '../../video/player/start/first-player';
   import { prepareCode, prepareVideo } from '../watch/prepare';
 
   interface Props {
@@ -81,6 +81,7 @@
       shown = { route, path: location.pathname, Page: Page as Component<Route> };
       await tick();
       navigation.shown(main);
+      expectAdoption();
       if (!PLAYS_ON.includes(route.page) && document.fullscreenElement) void document.exitFullscreen();
       if (LISTS.includes(route.page)) prepareCode();
     } catch (error) {

@@ -10,6 +10,8 @@ import { beginsSilenced, createMedia } from './media-element';
 const UNSEEN_MS = 30_000;
 /** By then, the decoder has started, and the next segment is on its way. */
 const BEGUN_S = 0.05;
+/** A page that has not adopted the player by then shows something else, such as an error. */
+const ADOPTION_MS = 2_000;
 const KEPT_PRESSES_MAX = 8;
 
 export interface FirstOptions {
@@ -41,6 +43,11 @@ export function takeFirstPlayer(playback: Playback, start_s: number | undefined)
   const taken = waiting ?? null;
   waiting = null;
   return taken;
+}
+
+/** Call it when the page is in the document. */
+export function expectAdoption(): void {
+  if (waiting?.options.place) setTimeout(dropFirstPlayer, ADOPTION_MS);
 }
 
 export function dropFirstPlayer(): void {
@@ -81,7 +88,7 @@ export class FirstPlayer {
 
     // The download of the engine shows the rate of the line. The segments then arrive while its code runs.
     const files = Promise.resolve(window.headStart?.preload('engine')).then(() => requestFirstFiles(video, start_s ?? 0));
-    void files.then((started) => Promise.all(started)).then(() => (this.hasFiles = true));
+    void files.then((started) => Promise.all(started)).then((loaded) => (this.hasFiles = loaded.length > 0));
     this.requested = files;
     const source = { ...playback, duration_s: (video.duration_ms ?? 0) / 1000, complete: isEncoded(video), live: Boolean(video.live) };
     this.engine = files
@@ -112,8 +119,9 @@ export class FirstPlayer {
     this.#alone.abort();
     this.#events = events;
     for (const report of this.#reports.values()) report(events);
-    for (const press of this.#presses) {
-      if (!press.defaultPrevented) this.media.dispatchEvent(new KeyboardEvent(press.type, press));
+    // Media Chrome ignores requests until it has noticed the element.
+    for (const press of this.#presses.filter(({ defaultPrevented }) => !defaultPrevented)) {
+      setTimeout(() => this.media.dispatchEvent(new KeyboardEvent(press.type, press)));
     }
   }
 
