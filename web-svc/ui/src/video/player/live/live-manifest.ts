@@ -12,6 +12,9 @@ export const LIVE_TYPE = 'application/x-live-dash';
 
 /** The least time between two requests, because a failure or an older server answers at once. It is shorter than any segment. */
 const PAUSE_MS = 400;
+/** An older server counts a request with another query as a new viewer. So after an answer that has not waited, the player polls. */
+const WAITED_MIN_MS = 2_000;
+const POLLING_MS = 10_000;
 /** Marks a manifest while nothing arrives from the sender. */
 const GAP_SCHEME = 'urn:tritontube:gap';
 
@@ -38,6 +41,8 @@ shaka.media.ManifestParser.registerParserByMime(LIVE_TYPE, () => {
 /** Prepares a player for a broadcast. `onListed` gets its length with each manifest, and infinity after its end. */
 export function configureLive(player: shaka.Player, onListed: (listed_s: number, isInGap: boolean) => void): void {
   let segments = 0;
+  let lastWait = { wanted: 0, began_ms: 0 };
+  let pollsUntil_ms = 0;
   const manifestPreprocessorTXml = (mpd: shaka.extern.xml.Node): void => {
     const isDynamic = mpd.attributes.type === 'dynamic';
     if (isDynamic) Object.assign(mpd.attributes, { availabilityStartTime: '2000-01-01T00:00:00Z', suggestedPresentationDelay: 'PT0S' });
@@ -48,7 +53,11 @@ export function configureLive(player: shaka.Player, onListed: (listed_s: number,
   };
   player.getNetworkingEngine()?.registerRequestFilter((type, request) => {
     if (type !== shaka.net.NetworkingEngine.RequestType.MANIFEST || segments === 0) return;
-    request.uris = request.uris.map((uri) => uri.replace(/\?.*|$/, `?broadcast&wait_for=${segments + 1}`));
+    const now_ms = performance.now();
+    if (lastWait.wanted > segments && now_ms - lastWait.began_ms < WAITED_MIN_MS) pollsUntil_ms = now_ms + POLLING_MS;
+    const waits = now_ms >= pollsUntil_ms;
+    lastWait = { wanted: waits ? segments + 1 : 0, began_ms: now_ms };
+    request.uris = request.uris.map((uri) => uri.replace(/\?.*|$/, waits ? `?broadcast&wait_for=${segments + 1}` : '?broadcast'));
   });
   player.configure({
     manifest: { retryParameters: { maxAttempts: 2 }, dash: { autoCorrectDrift: false, manifestPreprocessorTXml } },
