@@ -12,8 +12,10 @@ use super::{
     cue_times::{ARROW, CueTime},
 };
 
-/// The lines go after this many segments without a new word.
-const IDLE_SEGMENTS_MAX: u32 = 6;
+/// The lines go after this time without a new word.
+const IDLE_MS_MAX: u64 = 6500;
+/// The least time between two rolls. It is a little less than a usual segment.
+const ROLL_MS_MIN: u64 = 900;
 /// More words wait only while no segments are stored. The oldest ones are dropped.
 const WAITING_MAX: usize = 60;
 
@@ -22,7 +24,9 @@ pub struct RollingCaptions {
     waiting: VecDeque<String>,
     upper: String,
     lower: String,
-    idle_segments: u32,
+    idle_ms: u64,
+    /// The time until the lines may roll again.
+    rest_ms: u64,
 }
 
 impl RollingCaptions {
@@ -38,8 +42,10 @@ impl RollingCaptions {
 
     /// The `WebVTT` file of the next segment.
     pub fn next_segment(&mut self, time_ms: Range<u64>) -> String {
-        self.idle_segments = if self.waiting.is_empty() { self.idle_segments.saturating_add(1) } else { 0 };
-        if self.idle_segments > IDLE_SEGMENTS_MAX {
+        let length_ms = time_ms.end.saturating_sub(time_ms.start);
+        self.idle_ms = if self.waiting.is_empty() { self.idle_ms.saturating_add(length_ms) } else { 0 };
+        self.rest_ms = self.rest_ms.saturating_sub(length_ms);
+        if self.idle_ms > IDLE_MS_MAX {
             self.upper.clear();
             self.lower.clear();
         }
@@ -59,14 +65,13 @@ impl RollingCaptions {
 
     /// Rolls by at most one line, so that viewers see every word.
     fn take_words(&mut self) {
-        let mut has_rolled = false;
         while let Some(word) = self.waiting.front() {
             if !self.lower.is_empty() && width(&self.lower) + width(word) > LINE_WIDTH_MAX {
-                if has_rolled {
+                if self.rest_ms > 0 {
                     return;
                 }
                 self.upper = std::mem::take(&mut self.lower);
-                has_rolled = true;
+                self.rest_ms = ROLL_MS_MIN;
             }
             self.lower += if self.lower.is_empty() { word.trim_start() } else { word };
             self.waiting.pop_front();
@@ -102,6 +107,14 @@ mod tests {
         let mut captions = saying("Hello.");
         let shown = (0..20).take_while(|_| lines(&mut captions) == ["Hello."]).count();
         assert_eq!((shown, captions.next_segment(0..1).as_str()), (7, RollingCaptions::EMPTY));
+    }
+
+    #[test]
+    fn short_segments_show_the_lines_as_long() {
+        let mut captions = saying(&["a", "b", "c", "d"].map(|letter| letter.repeat(40)).join(" "));
+        let files: Vec<_> = (0..30).map(|_| captions.next_segment(0..500)).collect();
+        assert!(files[0] == files[1] && files[1] != files[2], "{files:?}");
+        assert_eq!(files.iter().filter(|file| *file != RollingCaptions::EMPTY).count(), 18);
     }
 
     #[test]

@@ -75,7 +75,7 @@ describe('live captions', () => {
 
   it.each([
     ['the newest buffered segment at the edge', 18.5, 19.98, 10],
-    ['the third segment after the playing one further back', 4.5, 20, 6],
+    ['about three seconds after the playing segment further back', 4.5, 20, 5],
     ['no segment outside of the buffer', 30, 20, null],
   ])('come from %s', (_, currentTime, end_s, segment) => {
     expect(segmentToShow({ currentTime, buffered: { length: 1, start: () => 0, end: () => end_s } }, 2)).toBe(segment);

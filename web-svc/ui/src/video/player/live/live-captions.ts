@@ -1,7 +1,7 @@
 /** Loads the captions of a broadcast, one segment at a time, and picks the text for the position of the player. */
 
 /** A segment has the words of some seconds earlier, so a later one fits the picture better. */
-const AHEAD_SEGMENTS = 3;
+const AHEAD_S = 3;
 /** While a segment loads, or if it has failed, the text of one this much earlier stays on the screen. */
 const BEHIND_SEGMENTS_MAX = 5;
 const KEPT_SEGMENTS_MAX = 10_000;
@@ -16,7 +16,7 @@ export function segmentToShow(
     const playing = Math.floor(currentTime / segment_s) + 1;
     // The audio of a segment ends a little before or after its video.
     const newest = Math.max(1, Math.round(buffered.end(index) / segment_s));
-    return Math.min(playing + AHEAD_SEGMENTS, newest);
+    return Math.min(playing + Math.round(AHEAD_S / segment_s), newest);
   }
   return null;
 }
