@@ -15,6 +15,8 @@ use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use crate::base::lock;
 
 const INTERVAL: Duration = Duration::from_millis(100);
+/// If this many looks in a row find a segment, they may be slower than the broadcast.
+const FINDS_IN_A_ROW_MAX: u32 = 12;
 /// The task ends after this time without a viewer. It is longer than any wait of a request.
 pub const IDLE_MAX: Duration = Duration::from_secs(5);
 
@@ -86,15 +88,17 @@ async fn follow<F: Future<Output = Newest>>(
     look: impl Fn(Newest) -> F,
 ) {
     let mut last = Newest { is_recent: false, ..lock(&shared.state).newest };
+    let mut finds_in_a_row = 0;
     while lock(&shared.state).asked_at.is_some_and(|at| at.elapsed() < IDLE_MAX) {
         let began = Instant::now();
         let newest = Box::pin(look(last)).await;
         lock(&shared.state).newest = newest;
         // Each message wakes all waiting requests.
         answers.send_if_modified(|answer| answer.replace(newest) != Some(newest));
+        finds_in_a_row = if newest.segments > last.segments && last.is_recent { finds_in_a_row + 1 } else { 0 };
         if newest.segments == last.segments {
             timeout_at(began + INTERVAL, shared.hurry.notified()).await.ok();
         }
-        last = newest;
+        last = Newest { is_recent: newest.is_recent && finds_in_a_row < FINDS_IN_A_ROW_MAX, ..newest };
     }
 }

@@ -58,3 +58,21 @@ async fn waiting_viewers_share_one_task_and_get_the_segment_as_soon_as_it_is_fou
     assert_eq!(answers, [(1, stored_at); 10]);
     assert_eq!(tasks.len(), 1);
 }
+
+#[tokio::test(start_paused = true)]
+async fn looks_that_are_slower_than_the_broadcast_catch_up() {
+    let began = Instant::now();
+    let stored = move || u32::try_from(began.elapsed().as_millis() / 500).unwrap();
+    let look = move |last: Newest| async move {
+        sleep(Duration::from_millis(700)).await;
+        let segments = if last.is_recent { last.segments + 1 } else { stored() };
+        Newest { segments, is_recent: true, is_final: false }
+    };
+    let follower = EdgeFollower::default();
+    let tasks = TaskTracker::new();
+    for _ in 0..100 {
+        let found = follower.newest(0, &tasks, &CancellationToken::new(), || look).await.segments;
+        assert!(stored() - found < 8, "{found} of {}", stored());
+        sleep(Duration::from_secs(1)).await;
+    }
+}
