@@ -40,10 +40,10 @@ const CLOSED_TICKS: u32 = 10;
 const TICKS_PER_FURTHER_ADMISSION: u32 = 4;
 /// Media come first from this delay on. Storing a live segment takes dozens of steps, and each of them waits so long.
 const BUSY_DELAY: Duration = Duration::from_millis(4);
-/// Players give up on an answer after ten seconds.
-const QUEUE_WAIT_MAX: Duration = Duration::from_secs(9);
+/// Android's players give up on an answer after eight seconds.
+const QUEUE_WAIT_MAX: Duration = Duration::from_millis(7500);
 /// If the first viewer in the queue has waited this long, newcomers are told at once that the service is full.
-const LONG_QUEUE: Duration = Duration::from_secs(7);
+const LONG_QUEUE: Duration = Duration::from_secs(6);
 const RETRY_AFTER_SECONDS: u32 = 5;
 /// Each report of refusals is a log line, and a write to etcd.
 const REPORT_PAUSE: SignedDuration = SignedDuration::from_mins(1);

@@ -51,12 +51,12 @@ async fn free_place_goes_to_the_viewer_who_has_waited_longest() {
         admission.lock().calm_ticks = Some(14);
     };
     let (later, earlier, ()) = tokio::join!(arrive(&admission, 2020), arrive(&admission, 0), admit_one);
-    assert_eq!([earlier, later], [(true, 2), (false, 9)]);
+    assert_eq!([earlier, later], [(true, 2), (false, 7)]);
 }
 
 #[tokio::test(start_paused = true)]
 async fn long_queue_refuses_newcomers_at_once_until_it_is_gone() {
     let admission = overloaded();
-    let answers = tokio::join!(arrive(&admission, 0), arrive(&admission, 8000), arrive(&admission, 10_000));
-    assert_eq!(answers, ((false, 9), (false, 0), (false, 9)));
+    let answers = tokio::join!(arrive(&admission, 0), arrive(&admission, 7000), arrive(&admission, 10_000));
+    assert_eq!(answers, ((false, 7), (false, 0), (false, 7)));
 }

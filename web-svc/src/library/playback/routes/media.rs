@@ -53,14 +53,14 @@ const WITH_LADDER_QUERY: &str = "with-ladder";
 )]
 pub(super) async fn dash(
     State(app): State<Library>,
-    playable: Playable,
+    mut playable: Playable,
     shortage: Shortage,
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let is_open_player = live_waits::is_reload(&uri);
     if !is_open_player && !is_growing(&app, &playable).await? {
-        app.admission.admit_viewer(shortage).await?;
+        playable = admit(&app, &playable, shortage).await?;
     }
     let broadcast = playable.broadcast(BroadcastRecord::GENERATION).filter(|_| is_open_player);
     if let Some(broadcast) = broadcast.or(playable.playing_broadcast()) {
@@ -69,6 +69,12 @@ pub(super) async fn dash(
     let choice = if uri.query() == Some(WITH_LADDER_QUERY) { WhileEarly::Both } else { WhileEarly::Early };
     let (presentation, _) = presentation(&app, &playable, choice).await?;
     text(&playable, &headers, "application/dash+xml", presentation.dash_manifest(), app.now())
+}
+
+/// The viewer may lose access while they wait for their turn.
+async fn admit(app: &Library, playable: &Playable, shortage: Shortage) -> Result<Playable, ApiError> {
+    app.admission.admit_viewer(shortage).await?;
+    playable.renewed(app).await
 }
 
 /// Players reload the manifest of such a video at the same address, so their first request cannot be told from the others.
@@ -86,11 +92,11 @@ async fn is_growing(app: &Library, playable: &Playable) -> Result<bool, ApiError
 )]
 pub(super) async fn hls(
     State(app): State<Library>,
-    playable: Playable,
+    mut playable: Playable,
     shortage: Shortage,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
-    app.admission.admit_viewer(shortage).await?;
+    playable = admit(&app, &playable, shortage).await?;
     let playlist = match playable.playing_broadcast() {
         Some(broadcast @ BroadcastRecord { format: Some(format), .. }) => {
             format.hls_master(BroadcastRecord::GENERATION, broadcast.has_captions())
