@@ -213,7 +213,7 @@ impl Connection {
         encrypted: Option<Encrypted>,
     ) -> impl Future<Output = Result<Response, Infallible>> + Send + use<> {
         let Self { service, peer, usage, admitted } = self;
-        let running = usage.begin_request();
+        let mut running = usage.begin_request();
         let answer = match service.answering(request.uri().path()) {
             _ if admitted.is_none() && !is_for_monitoring(request.uri().path()) => Ok(self.refuse(&request)),
             // Clone a router only if necessary, because all threads share its reference count.
@@ -235,7 +235,7 @@ impl Connection {
                 Ok(response) => return Ok(response),
                 Err((Routes::Known(router), client)) => (router, client),
                 Err((Routes::AfterWait(service, wait), client)) => {
-                    wait.await;
+                    running.while_waiting(wait).await;
                     let service = service.started().await;
                     if let Some(response) = service.answer_from_memory(&request) {
                         return Ok(response);

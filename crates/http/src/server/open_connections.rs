@@ -75,13 +75,18 @@ pub(super) struct Usage {
 #[derive(Debug, Clone, Copy)]
 struct Requests {
     running: usize,
+    /// Those of them that wait for the next segment. They take the place of a viewer's polls, so they are no sign of a shortage.
+    waiting: usize,
     has_had_any: bool,
     is_admitted: bool,
     idle_since: Instant,
 }
 
 /// Keeps its connection from giving way until it is dropped.
-pub(super) struct RunningRequest(Arc<Usage>);
+pub(super) struct RunningRequest {
+    usage: Arc<Usage>,
+    is_waiting: bool,
+}
 
 /// Counts as an open connection until it is dropped.
 pub(super) struct Admitted {
@@ -168,7 +173,7 @@ impl Table {
         let mut running = 0;
         for usage in self.open.values().filter(|usage| scope.is_none() || usage.client == scope) {
             let requests = *lock(&usage.requests);
-            running += requests.running;
+            running += requests.running - requests.waiting;
             if requests.running == 0 && now - requests.idle_since >= IDLE_MIN && !usage.close.is_cancelled() {
                 idle.push((requests, usage));
             }
@@ -203,7 +208,8 @@ impl Surplus {
 
 impl Usage {
     pub(super) fn new(client: Option<ClientAddress>, stop: &CancellationToken) -> Arc<Self> {
-        let requests = Requests { running: 0, has_had_any: false, is_admitted: false, idle_since: Instant::now() };
+        let requests =
+            Requests { running: 0, waiting: 0, has_had_any: false, is_admitted: false, idle_since: Instant::now() };
         Arc::new(Self { client, close: stop.child_token(), requests: Mutex::new(requests) })
     }
 
@@ -211,7 +217,7 @@ impl Usage {
         let mut requests = lock(&self.requests);
         requests.running += 1;
         requests.has_had_any = true;
-        RunningRequest(Arc::clone(self))
+        RunningRequest { usage: Arc::clone(self), is_waiting: false }
     }
 
     pub(super) fn has_had_request(&self) -> bool {
@@ -219,9 +225,24 @@ impl Usage {
     }
 }
 
+impl RunningRequest {
+    pub(super) async fn while_waiting(&mut self, wait: impl Future<Output = ()>) {
+        self.set_waiting(true);
+        wait.await;
+        self.set_waiting(false);
+    }
+
+    fn set_waiting(&mut self, is_waiting: bool) {
+        let mut requests = lock(&self.usage.requests);
+        requests.waiting = requests.waiting + usize::from(is_waiting) - usize::from(self.is_waiting);
+        self.is_waiting = is_waiting;
+    }
+}
+
 impl Drop for RunningRequest {
     fn drop(&mut self) {
-        let mut requests = lock(&self.0.requests);
+        let mut requests = lock(&self.usage.requests);
+        requests.waiting -= usize::from(self.is_waiting);
         requests.running -= 1;
         requests.idle_since = Instant::now();
     }
