@@ -39,7 +39,7 @@ pub(crate) enum StreamCommand {
     },
     /// Show a stream, the state of its broadcast, and why it last refused an encoder
     Show(Chosen),
-    /// Change the title, the audience, the collection or the captions of the next broadcasts
+    /// Change the title, the audience, the collection, the captions or the latency of the next broadcasts
     Edit {
         #[command(flatten)]
         stream: Chosen,
