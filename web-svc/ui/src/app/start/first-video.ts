@@ -14,7 +14,7 @@ import { startFirstPlayer, type FirstPlayer } from '../../video/player/start/fir
 import { parseOptions } from '../embed/frame-options';
 import { isPortrait, startsByItself, THEATRE } from '../watch/first-look';
 
-/** While the first segments are on their way, the processor is free. So the page waits only this long for them. */
+/** While the first segments are on their way, the processor is free. So the page waits only for this much idle time. */
 const LINE_PATIENCE_MS = 600;
 const PROCESSOR_PATIENCE_MS = 2_500;
 const CHECK_MS = 20;
@@ -36,8 +36,12 @@ export async function startFirstVideo(): Promise<void> {
   void (place ? starting.then(() => first?.requested) : Promise.resolve()).then(() => headStart.preload('page', 'controls'));
 
   const began_ms = performance.now();
-  const patience_ms = (): number => (first?.hasFiles ? PROCESSOR_PATIENCE_MS : LINE_PATIENCE_MS);
-  while (place && first !== null && !first?.needsPage && performance.now() - began_ms < patience_ms()) await sleep(CHECK_MS);
+  // Only the pauses count. A slow processor delays the checks, and would otherwise be taken for a slow line.
+  for (let idle_ms = 0; place && first !== null && !first?.needsPage; idle_ms += CHECK_MS) {
+    const isLineSlow = !first?.hasFiles && idle_ms >= LINE_PATIENCE_MS;
+    if (isLineSlow || performance.now() - began_ms >= PROCESSOR_PATIENCE_MS) break;
+    await sleep(CHECK_MS);
+  }
   place = undefined;
 }
 
