@@ -102,18 +102,21 @@ async fn stream_with_low_latency_has_short_segments_and_an_ordinary_recording() 
     room.wait_for_segments(&live, 10).await;
     let playlist = room.text(&format!("{live}index.m3u8")).await;
     assert!(playlist.contains("#EXTINF:0.640000,"), "{playlist}");
-    assert_whole(&room, &video).await;
+    // The segment in which a sender leaves is filled up. So live viewers miss the frames that return for the rest of it.
+    let missed = missing_frames(&room, &video, &[1, 5]).await;
+    assert!(missed.iter().all(|frame| (100..112).contains(frame)), "{missed:?}");
 
     room.end(&path).await;
     let video = room.ready(&path).await;
-    assert_whole(&room, &video).await;
+    // A recording closes the small gap in the sound at the return gradually, which takes longer than this clip.
+    assert!(missing_frames(&room, &video, &[1, 3]).await.is_empty());
     let recording = room.text(&format!("{}index.m3u8", room.folder(&video, "144p").await)).await;
     assert!(recording.matches("#EXTINF").count() <= 3, "{recording}");
 }
 
-async fn assert_whole(room: &Room, video: &Value) {
-    let mut frames = room.frames(video, "144p").await;
-    room.assert_in_sync(video, &frames, &[1, 5]).await;
-    frames.dedup();
-    assert_eq!(frames, (0..150).collect::<Vec<_>>());
+async fn missing_frames(room: &Room, video: &Value, seconds_in_sync: &[u32]) -> Vec<u32> {
+    let frames = room.frames(video, "144p").await;
+    room.assert_in_sync(video, &frames, seconds_in_sync).await;
+    assert!(frames.is_sorted(), "{frames:?}");
+    (0..150).filter(|frame| !frames.contains(frame)).collect()
 }
