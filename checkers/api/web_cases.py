@@ -9,6 +9,7 @@ from datetime import UTC, datetime, timedelta
 from hashlib import sha256
 from pathlib import Path
 
+import channel_cases
 import collection_cases
 import comment_cases
 import edit_cases
@@ -58,7 +59,7 @@ def before_call(context, case, kwargs):
     if is_valid(case, ParameterLocation.PATH):
         known = statistics_cases.existing(operation) or collection_cases.existing(operation, case.operation.path, VIDEO)
         known = known or stream_cases.existing(operation, case.operation.path) or comment_cases.existing(operation)
-        known = known or platform_cases.existing(operation)
+        known = known or platform_cases.existing(operation) or channel_cases.existing(operation, case.operation.path)
         known = known or people_cases.existing(operation) or edit_cases.existing(operation) or existing(operation)
         case.path_parameters.update({name: known.get(name, value) for name, value in case.path_parameters.items()})
     if is_valid(case):
@@ -157,6 +158,7 @@ def complete(operation: str, case, kwargs: dict):
         if operation in ("createUser", "editUser", "createInvitation", "acceptInvitation"):
             use_plain_names(case.body)
     collection_cases.complete(operation, case, VIDEO, use_plain_names)
+    channel_cases.complete(operation, case, kwargs)
     people_cases.complete(operation, case, kwargs)
     platform_cases.complete(operation, case)
     comment_cases.complete(operation, case)

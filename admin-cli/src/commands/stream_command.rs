@@ -139,6 +139,7 @@ pub(crate) async fn run(session: &Session, command: StreamCommand) -> Result<(),
                         collection,
                         live_captions,
                         low_latency,
+                        starts_at: None,
                     })
                     .await?,
             )
@@ -159,7 +160,8 @@ pub(crate) async fn run(session: &Session, command: StreamCommand) -> Result<(),
             let low_latency = low_latency.map(|state| state == "on");
             let (visibility, shared_with) = (audience.visibility(), audience.shared_with());
             let collection = (no_collection || collection.is_some()).then_some(collection);
-            let patch = StreamPatch { title, visibility, shared_with, collection, live_captions, low_latency };
+            let patch =
+                StreamPatch { title, visibility, shared_with, collection, live_captions, low_latency, starts_at: None };
             if patch == StreamPatch::default() {
                 return Err(Failure::Usage("Name a change. `tritonctl stream edit --help` lists them.".to_owned()));
             }

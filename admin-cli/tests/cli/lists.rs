@@ -13,6 +13,9 @@ const VIDEOS: &str = "GET /api/v1/videos";
 
 pub(crate) fn video(title: &str, state: VideoState) -> Video {
     Video {
+        channel: None,
+        published_at: None,
+        views: None,
         missing_qualities: None,
         etag: None,
         cuts: None,

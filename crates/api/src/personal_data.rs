@@ -55,13 +55,16 @@ impl RecordKind {
             Collection => Extracts(COLLECTION),
             Stream => Extracts(STREAM),
             Saved => Extracts(SAVED),
+            Channel => Extracts(CHANNEL),
             Attendance => Extracts(ATTENDANCE),
             Grade => Extracts(GRADE),
             Comment => Extracts(COMMENT),
             Activity => Extracts(ACTIVITY),
             Position | History => PersonalData::WatchHistory,
             // A process reports the owners of its running broadcasts, which are videos, too.
-            UserName | Identity | WrongPasswords | Worker | YearEnd | Notice | Outbox | Lti => PersonalData::Internal,
+            UserName | Handle | Identity | WrongPasswords | Worker | YearEnd | Notice | Outbox | Lti => {
+                PersonalData::Internal
+            }
             Plan | Track | Renditions | Job | Trash | Link | Entries | Instructions | Group | Statistics
             | Signature | Access | Site | Cluster | BackupFile | BackupTask | Webhook | Launch | Unknown => {
                 PersonalData::None
@@ -155,7 +158,14 @@ const STREAM: &[Extract] = &[
     links("guest-links", "links"),
 ];
 const SHARES: Extract = by_field("shared-with-you", "access/users", &[]);
-const SAVED: &[Extract] = &[by_key("saved", &["shortcuts", "pinned", "notices_read_at"])];
+const SAVED: &[Extract] = &[
+    by_key("saved", &["shortcuts", "pinned", "pinned_at", "notices_read_at"]),
+    Extract { each_of: Some("follows"), ..by_key("followed-channels", &["channel", "since"]) },
+];
+const CHANNEL: &[Extract] = &[
+    Extract { unless: Some("jpeg"), ..by_key("channel", &["handle", "former_handles", "name", "about", "created_at"]) },
+    Extract { unless: Some("handle"), ..by_key("channel-picture", &["jpeg"]) },
+];
 const ATTENDANCE: &[Extract] = &[by_key("attendance", &["last_date", "parts", "finished", "versions"])];
 const GRADE: &[Extract] = &[by_key("grades", &["collection", "video", "parts", "expires_at"])];
 /// Feedback belongs to its hand-in, so the store does not count it among the comments that go with their author.

@@ -28,8 +28,12 @@ pub enum RecordKind {
     Entries,
     /// The instructions of an assignment.
     Instructions,
-    /// The saved videos and the pinned collections of a person.
+    /// The saved videos of a person, and the collections and channels that they follow.
     Saved,
+    /// The channel of a person, or its picture.
+    Channel,
+    /// Reserves the handle of a channel for ever.
+    Handle,
     /// A stream, with its audience, its links and the hash of its key.
     Stream,
     /// A comment, or the state of a discussion.
@@ -78,7 +82,7 @@ pub enum RecordKind {
     Activity,
     /// The keys for grants and for HTTPS, and the note that there is an administrator.
     Access,
-    /// The settings and the logo of the site.
+    /// The settings, the logo and the front page of the site.
     Site,
     /// Facts about this installation and its nodes.
     Cluster,
@@ -163,6 +167,8 @@ impl RecordKind {
         Entries        = "entries",         Always,        First,    false,    0;
         Instructions   = "instructions",    Always,        First,    false,    0;
         Saved          = "saved",           WithPeople,    First,    false,    0;
+        Channel        = "channel",         WithPeople,    First,    false,    0;
+        Handle         = "handle",          WithPeople,    First,    false,    0;
         Stream         = "stream",          Always,        First,    false,    0;
         Comment        = "comment",         WithPeople,    First,    false,    0;
         Notice         = "notice",          Never,         No,       true,     0;

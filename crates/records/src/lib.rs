@@ -6,6 +6,7 @@
 
 pub mod api_view;
 pub mod audience;
+mod channel_record;
 mod collections;
 mod guarded_key;
 mod jobs;
@@ -21,6 +22,7 @@ mod video;
 mod video_media;
 mod work_mark;
 
+pub use channel_record::{ChannelRecord, Follow, Handle, HandleError, HandleRecord};
 pub use collections::{
     assignment_record::{Assignments, InstructionsRecord},
     collection_record::{CollectionLinkTarget, CollectionRecord, EntriesRecord, People},

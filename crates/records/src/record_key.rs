@@ -7,7 +7,7 @@ use triton_api::{
     VideoId, WebhookId, rest::certificate::AUTHORITY_RECORDS,
 };
 
-use crate::GuardedKey;
+use crate::{GuardedKey, Handle};
 
 /// The name of a record: its kind, a slash, and its identifier within that kind.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -293,6 +293,11 @@ impl RecordKey {
         Self("site/logo".to_owned())
     }
 
+    /// The About text, and the featured videos and collections.
+    pub fn front_page() -> Self {
+        Self("site/front-page".to_owned())
+    }
+
     /// The time of the last search for orphans.
     pub fn orphan_run() -> Self {
         Self("cluster/orphans".to_owned())
@@ -353,6 +358,21 @@ impl RecordKey {
     /// The saved videos and the pinned collections of a person.
     pub fn saved(user: UserId) -> Self {
         Self(format!("saved/{user}"))
+    }
+
+    /// The channel of a person.
+    pub fn channel(owner: UserId) -> Self {
+        Self(format!("channel/{owner}"))
+    }
+
+    /// The picture of that channel.
+    pub fn channel_picture(owner: UserId) -> Self {
+        Self(format!("channel/{owner}/picture"))
+    }
+
+    /// Reserves a handle. The key has only its digest, because it outlives the person.
+    pub fn handle(handle: &Handle) -> Self {
+        Self(format!("handle/{}", digest(&[&handle.to_string()])))
     }
 
     /// An invitation.

@@ -17,6 +17,10 @@ const USUAL_GROWTH: f64 = 1.5;
 const GROWTH_MAX: f64 = 4.0;
 /// A retry may come this much later than expected.
 const LATENESS_FACTOR: f64 = 1.45;
+/// A broadcast that begins earlier than this before the announced time is a rehearsal.
+const EARLY_START_MAX: SignedDuration = SignedDuration::from_mins(30);
+/// An announcement ends if its broadcast is this late.
+const LATE_START_MAX: SignedDuration = SignedDuration::from_hours(2);
 
 /// The record of a stream.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -38,6 +42,12 @@ pub struct StreamRecord {
     /// True if its next broadcasts get short segments.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub low_latency: bool,
+    /// The announced start of its next broadcast.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub starts_at: Option<Timestamp>,
+    /// False if it has had another owner. Its broadcasts then begin outside of the channel.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub in_channel: Option<bool>,
     /// The hash of its key.
     pub key_hash: String,
     pub created_at: Timestamp,
@@ -77,6 +87,8 @@ impl StreamRecord {
             collection: None,
             live_captions: false,
             low_latency: false,
+            starts_at: None,
+            in_channel: None,
             key_hash: String::new(),
             created_at: now,
             video: None,
@@ -87,6 +99,23 @@ impl StreamRecord {
             links: Vec::new(),
             rest: UnknownFields::new(),
         }
+    }
+
+    /// Gives the stream a new owner, who has not chosen to show it in their channel.
+    pub fn give_to(&mut self, owner: Option<UserId>) {
+        self.access.owner = owner;
+        self.in_channel = Some(false);
+        self.has_changed = true;
+    }
+
+    /// The announced start, unless it is long overdue.
+    pub fn announced_start(&self, now: Timestamp) -> Option<Timestamp> {
+        self.starts_at.filter(|start| now.duration_since(*start) < LATE_START_MAX)
+    }
+
+    /// Ends the announcement if a broadcast that begins now is the announced one.
+    pub fn end_announcement(&mut self, now: Timestamp) {
+        self.starts_at.take_if(|start| now.duration_until(*start) <= EARLY_START_MAX);
     }
 
     /// Refuses encoders from now on, because the one that was just stopped will retry.
@@ -133,6 +162,7 @@ impl StreamRecord {
     pub fn describe(&self, video: &mut VideoRecord) {
         video.title.clone_from(&self.title);
         video.access.clone_from(&self.access);
+        video.in_channel = self.in_channel;
         (video.visibility, video.collection) = (self.visibility, self.collection);
     }
 

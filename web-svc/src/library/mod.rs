@@ -1,6 +1,7 @@
 //! The layer of videos and collections: their records, their audiences and their playback.
 
 pub(crate) mod access;
+pub(crate) mod channels;
 pub(crate) mod collections;
 pub(crate) mod links;
 pub mod live;

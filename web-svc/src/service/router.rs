@@ -15,8 +15,8 @@ use crate::{
     base::http::{admission, cross_origin, outdated_records},
     ingest::{Ingest, jobs, live, uploads},
     library::{
-        Library, access::with_grants_in_paths, collections, links, playback, search, site, streams, table_import,
-        videos,
+        Library, access::with_grants_in_paths, channels, collections, links, playback, search, site, streams,
+        table_import, videos,
     },
     messages::{Messages, mail, notices, webhooks},
     operation::{Operations, experience, https::routes::HttpsSite, machines, transfer},
@@ -122,11 +122,12 @@ fn open_routes(app: Option<&Operations>) -> OpenApiRouter {
         &[
             ("videos", "Upload, search, edit and delete videos."),
             ("collections", "Courses, albums and playlists, with their audience, guest links and hand-in links."),
+            ("channels", "The public names under which people publish, and following them."),
             ("uploads", "Resumable uploads with the tus protocol, version 1.0.0 (https://tus.io)."),
             ("live", "Streams, their keys and guest links, and broadcasts: videos that are still being sent."),
             ("media", "Manifests, segments, images and captions for players."),
             ("accounts", "People, their sessions and API tokens."),
-            ("site", "The name and the look of the site, and the audience of new uploads."),
+            ("site", "The name, the look and the front page of the site, and the audience of new uploads."),
             ("lti", "Learning platforms such as Moodle, Canvas and Open edX (LTI 1.3)."),
             ("cluster", "Storage nodes, rebalancing, jobs and metadata, for operators."),
         ],
@@ -134,6 +135,7 @@ fn open_routes(app: Option<&Operations>) -> OpenApiRouter {
     let library = videos::routes::routes()
         .merge(playback::routes::routes())
         .merge(collections::routes::routes())
+        .merge(channels::routes::routes())
         .merge(links::routes::routes())
         .merge(streams::routes::routes())
         .merge(search::routes::routes())
@@ -155,8 +157,10 @@ fn open_routes(app: Option<&Operations>) -> OpenApiRouter {
 
 /// The routes for players and platforms, which ignore sessions.
 fn media_routes(app: Option<&Operations>) -> OpenApiRouter {
-    let library =
-        playback::routes::media_routes().merge(videos::routes::media_routes()).merge(site::routes::media_routes());
+    let library = playback::routes::media_routes()
+        .merge(videos::routes::media_routes())
+        .merge(site::routes::media_routes())
+        .merge(channels::routes::media_routes());
     bind(library, app.map(|app| Library::clone(app)))
         .merge(bind(lti::routes::public_routes(), app.map(|app| Teaching::clone(app))))
         .merge(bind(experience::routes::media_routes(), app.cloned()))

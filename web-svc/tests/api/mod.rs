@@ -12,6 +12,7 @@ mod large_audiences;
 mod live;
 pub(crate) mod lti;
 mod newer_records;
+mod public_site;
 mod search;
 pub(crate) mod statistics;
 mod traced_uploads;

@@ -47,6 +47,12 @@ impl<'a> VideoBuilder<'a> {
         self.with("visibility", visibility)
     }
 
+    /// Lets it wait until its maker releases it.
+    pub(crate) fn draft(mut self) -> Self {
+        self.fields.push(("is_released", false.into()));
+        self
+    }
+
     /// Makes it a private video whose home is this collection.
     pub(crate) fn within(self, collection: &str) -> Self {
         self.visibility("private").with("collection", collection)

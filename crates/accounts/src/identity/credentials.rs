@@ -69,6 +69,11 @@ impl Accounts {
         Ok(Identity::Anonymous { needs_setup: !self.is_protected().await?, needs_second_factor })
     }
 
+    /// The person who asks for a page of the website. Wrong credentials count as none, because the page offers to sign in.
+    pub async fn visitor(&self, parts: &Parts) -> Identity {
+        self.identity(parts, &mut Body::empty()).await.unwrap_or(Identity::ANYBODY)
+    }
+
     async fn person_of_session(&self, cookie: &str) -> Result<Option<Person>, StoreError> {
         let Some((key, session)) = self.session(cookie).await? else { return Ok(None) };
         let Some(user) = self.active_user(session.value.user_id).await? else { return Ok(None) };

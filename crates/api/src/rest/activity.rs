@@ -81,6 +81,7 @@ pub struct Activity {
     /// `group-leader-added`, `group-leader-removed`, `group-invitation-created`, `group-invitation-withdrawn`,
     /// `password-link-created`, `password-chosen`, `second-factor-on`, `second-factor-off` or `second-factor-reset`.
     /// For e-mail: `email-changed`, `email-confirmed`, `mail-notices-changed`, `password-link-mailed` or `reminder-sent`.
+    /// For channels: `channel-saved` or `channel-removed`.
     /// For the data of a person: `data-exported` or `videos-trashed`.
     /// For the end of a year: `year-end-started`, `year-end-cancelled`, `year-ended` or `leaver-disabled`.
     /// For webhooks: `webhook-created`, `webhook-paused`, `webhook-resumed` or `webhook-deleted`.

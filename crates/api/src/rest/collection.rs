@@ -1,4 +1,4 @@
-//! The REST types of collections: courses, albums, channels and playlists.
+//! The REST types of collections: courses, albums and playlists.
 
 use jiff::{Timestamp, civil::Date};
 use serde::{Deserialize, Serialize};
@@ -6,6 +6,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::{
     account::present,
+    channel::ChannelName,
     hand_in::{ListedHandInLink, OwnHandIn},
     loan::NamedVideo,
     lti::Course,
@@ -78,6 +79,10 @@ pub struct Collection {
     /// The name of the owner. Null if it is unknown, and for viewers who are not signed in.
     #[schema(required)]
     pub owner: Option<String>,
+    /// The channel of the owner. Null if the owner has none, or if the collection is not in it.
+    #[serde(default)]
+    #[schema(required)]
+    pub channel: Option<ChannelName>,
     /// The people and groups who can watch a private collection. Null if the caller may not manage it.
     #[schema(required)]
     pub shared_with: Option<SharedWith>,
@@ -101,7 +106,7 @@ pub struct Collection {
     /// With `can_own`: true if the caller is its owner, or if it has none. False for an administrator of other people's work.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub is_own: Option<bool>,
-    /// True if the caller has pinned it.
+    /// True if the caller has pinned it. The page says "follow".
     pub pinned: bool,
     /// True for the caller's saved videos. This collection has only shortcuts, and cannot be changed or shared.
     pub is_saved: bool,
@@ -157,9 +162,12 @@ pub struct Collection {
     pub duration_ms: u64,
     /// The number of handed-in videos that wait for their release.
     pub unreleased_count: usize,
-    /// The preview image of the first video that plays.
+    /// The preview image of `cover`, or else of the first video that plays.
     #[schema(required)]
     pub poster: Option<String>,
+    /// The video that was chosen as its cover. Absent unless the caller finds this video in the collection.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cover: Option<VideoId>,
     /// The video that the caller has watched last. Lists of collections leave it null.
     #[schema(required)]
     pub last_watched: Option<VideoId>,
@@ -264,6 +272,14 @@ pub struct CollectionPatch {
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
     #[schema(value_type = Option<Date>)]
     pub delete_on: Option<Option<Date>>,
+    /// The video of the collection whose preview image stands for it. Null for the first video.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<VideoId>)]
+    pub cover: Option<Option<VideoId>>,
+    /// False takes the collection out of its owner's channel. Only the owner may set it to true. Courses begin outside of the
+    /// channel, and so does a collection with a new owner.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub in_channel: Option<bool>,
 }
 
 impl From<NewCollection> for CollectionPatch {
@@ -306,6 +322,9 @@ pub struct CollectionQuery {
     /// List only archived collections, or only others. Only people who manage an archived collection find it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub archived: Option<bool>,
+    /// List only the collections of the channel with this handle.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub channel: Option<String>,
     /// Instead, list all collections that you have pinned, on one page.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub pinned: bool,

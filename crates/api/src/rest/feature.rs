@@ -71,11 +71,13 @@ pub enum Feature {
     CheapUploads,
     /// Broadcasts with short segments.
     LowLatency,
+    /// The public names of people.
+    Channels,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 34] = [
+    pub const ALL: [Self; 35] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -110,6 +112,7 @@ impl Feature {
         Self::WholeRecordings,
         Self::CheapUploads,
         Self::LowLatency,
+        Self::Channels,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -149,6 +152,7 @@ impl Feature {
             Self::WholeRecordings => "whole-recordings",
             Self::CheapUploads => "cheap-uploads",
             Self::LowLatency => "low-latency",
+            Self::Channels => "channels",
         }
     }
 
@@ -189,6 +193,7 @@ impl Feature {
             Self::WholeRecordings => "stretch parts of a video, and leave out channels of its sound",
             Self::CheapUploads => "serve broken segments of copied videos, and stall videos that wait for viewers",
             Self::LowLatency => "write and list their segments with a wrong length",
+            Self::Channels => "keep the channels of removed people, and put videos into the channel of a new owner",
         }
     }
 
@@ -229,6 +234,7 @@ impl Feature {
             Self::WholeRecordings => "Keeping all shapes and all channels of a recording",
             Self::CheapUploads => "Storing copies once, and encoding videos when they are watched",
             Self::LowLatency => "Giving streams a low latency",
+            Self::Channels => "Creating channels",
         }
     }
 }

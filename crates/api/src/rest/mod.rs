@@ -5,6 +5,7 @@ pub mod activity;
 pub mod backup;
 pub mod caption;
 pub mod certificate;
+pub mod channel;
 pub mod cluster;
 pub mod collection;
 pub mod comment;

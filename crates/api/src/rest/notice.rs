@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-use super::health::Finding;
+use super::{channel::ChannelName, health::Finding};
 use crate::{CollectionId, CommentId, VideoId};
 
 /// Paths of the API for notices.
@@ -48,6 +48,9 @@ pub struct Notice {
     /// The title of the collection.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub collection_title: Option<String>,
+    /// The channel, if the caller gets the notice because they follow it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub channel: Option<ChannelName>,
     /// The comment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub comment_id: Option<CommentId>,

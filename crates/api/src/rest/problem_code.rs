@@ -71,6 +71,12 @@ codes! {
         PATCH videos/{id}, POST collections/{id}/videos, POST collections/{id}/copy, POST lti/session/picks";
     /// The caller has pinned the maximum number of collections.
     TooManyPins = "too-many-pins" in "PUT collections/{id}/pin";
+    /// Another person has this handle, or has had it.
+    HandleTaken = "handle-taken" in "PUT users/{id}/channel";
+    /// The person has used the maximum number of handles.
+    TooManyHandles = "too-many-handles" in "PUT users/{id}/channel";
+    /// The caller follows the maximum number of channels.
+    TooManyFollows = "too-many-follows" in "PUT channels/{handle}/follow";
     /// The discussion takes no more comments.
     DiscussionClosed = "discussion-closed" in "POST videos/{id}/comments, PATCH videos/{id}/comments/{comment_id}";
     /// The caller writes comments too fast.

@@ -1,13 +1,16 @@
-//! The settings of the site: its name, its look, the audience of new uploads, and who needs a second factor.
+//! The settings of the site: its name, its look, its front page, the audience of new uploads, and who needs a second factor.
 
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::{
     account::{Role, present},
+    collection::Collection,
     schema::Name,
-    video::Visibility,
+    stream::UpcomingStream,
+    video::{Video, Visibility},
 };
+use crate::{CollectionId, VideoId};
 
 /// Paths of the settings.
 pub mod route {
@@ -15,6 +18,8 @@ pub mod route {
     pub const SITE: &str = "/api/v1/site";
     /// Read, replace and remove the logo.
     pub const LOGO: &str = "/api/v1/site/logo";
+    /// The About text, and the parts of the home page that the site has chosen.
+    pub const FRONT_PAGE: &str = "/api/v1/site/front-page";
     /// The state of the steps that follow the setup.
     pub const NEXT_STEPS: &str = "/api/v1/site/next-steps";
 }
@@ -25,9 +30,14 @@ pub const DEFAULT_NAME: &str = "TritonTube";
 pub const LEGAL_URL_BYTES_MAX: usize = 2000;
 /// The maximum length of an uploaded logo.
 pub const LOGO_BYTES_MAX: usize = 2 << 20;
+/// The maximum length of the description, in characters.
+pub const DESCRIPTION_CHARS_MAX: usize = 300;
+/// The maximum number of featured videos, and of featured collections.
+pub const FEATURED_MAX: usize = 12;
 
 /// The settings of the site.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent settings")]
 pub struct Site {
     /// The name of the site.
     #[schema(example = "Riverside School")]
@@ -48,6 +58,46 @@ pub struct Site {
     /// The roles whose people need a second factor when they sign in with a password.
     #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "super::open_enum::list")]
     pub second_factor_roles: Vec<Role>,
+    /// One or two sentences for the home page, link previews and search engines.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(example = "We repair things, and show how.")]
+    pub description: Option<String>,
+    /// True if the front page has an About text.
+    #[serde(default)]
+    #[schema(required)]
+    pub has_about: bool,
+    /// False if nobody can have a channel. Existing channels are then hidden, and kept.
+    #[serde(default)]
+    #[schema(required)]
+    pub allow_channels: bool,
+    /// False if all pages ask search engines not to list them.
+    #[serde(default = "indexing_is_allowed")]
+    #[schema(required)]
+    pub allow_indexing: bool,
+    /// True if viewers see how often each video was watched.
+    #[serde(default)]
+    #[schema(required)]
+    pub show_views: bool,
+}
+
+/// Servers without the field do not turn search engines away.
+fn indexing_is_allowed() -> bool {
+    true
+}
+
+/// The parts of the home page that introduce the site. They contain only what the caller finds in lists.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct FrontPage {
+    /// The text of the About page. It may be empty.
+    pub about: String,
+    /// The featured videos, in order.
+    pub featured_videos: Vec<Video>,
+    /// The featured collections, in order.
+    pub featured_collections: Vec<Collection>,
+    /// The most used tags of the newest videos. Empty unless the site has a description.
+    pub tags: Vec<String>,
+    /// The announced broadcasts, the earliest first.
+    pub upcoming: Vec<UpcomingStream>,
 }
 
 /// The logo of the site, a PNG picture.
@@ -85,6 +135,34 @@ pub struct SitePatch {
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
     #[schema(value_type = Option<Vec<Role>>)]
     pub second_factor_roles: Option<Option<Vec<Role>>>,
+    /// One or two sentences about the site, at most 300 characters.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<String>, max_length = 300)]
+    pub description: Option<Option<String>>,
+    /// The text of the About page, at most 10,000 characters. Everybody can read it.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<String>, max_length = 10_000)]
+    pub about: Option<Option<String>>,
+    /// The videos with which the home page begins. Featuring a video does not change who finds it.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<Vec<VideoId>>, max_items = 12)]
+    pub featured_videos: Option<Option<Vec<VideoId>>>,
+    /// The same for collections.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<Vec<CollectionId>>, max_items = 12)]
+    pub featured_collections: Option<Option<Vec<CollectionId>>>,
+    /// False hides all channels, and refuses new ones. The default is true.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<bool>)]
+    pub allow_channels: Option<Option<bool>>,
+    /// False asks search engines not to list any page, and withdraws the sitemap. The default is true.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<bool>)]
+    pub allow_indexing: Option<Option<bool>>,
+    /// True shows view counts, and allows the order `views`. The default is false.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<bool>)]
+    pub show_views: Option<Option<bool>>,
 }
 
 /// The steps that follow the setup, as the web service that answers sees them.

@@ -8,6 +8,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::{
     account::present,
+    channel::ChannelName,
     share::ShareLink,
     video::{SharedWith, Video, Visibility},
 };
@@ -61,6 +62,12 @@ pub struct Stream {
     #[serde(default)]
     #[schema(required)]
     pub low_latency: bool,
+    /// The announced start of the next broadcast. Absent once it has begun, or is two hours late.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub starts_at: Option<Timestamp>,
+    /// The channel of the owner, if they have one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub channel: Option<ChannelName>,
     /// The name of the owner. Null if it is unknown, and for viewers who are not signed in.
     #[schema(required)]
     pub owner: Option<String>,
@@ -94,6 +101,20 @@ pub struct Stream {
     pub last_refusal: Option<SenderRefusal>,
     /// The time at which the stream was created.
     pub created_at: Timestamp,
+}
+
+/// A stream that has announced its next broadcast. Its page is `/live/{id}`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct UpcomingStream {
+    /// The id of the stream.
+    pub id: StreamId,
+    /// The title.
+    pub title: String,
+    /// The announced start.
+    pub starts_at: Timestamp,
+    /// The channel of the owner. Null if they have none.
+    #[schema(required)]
+    pub channel: Option<ChannelName>,
 }
 
 /// The reason why an encoder was refused. Most encoders do not show it.
@@ -154,6 +175,9 @@ pub struct NewStream {
     /// True if its next broadcasts have shorter segments. The default is false.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub low_latency: Option<bool>,
+    /// Announces the start of the next broadcast to its audience.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub starts_at: Option<Timestamp>,
 }
 
 /// Changes to a stream. Absent fields stay unchanged.
@@ -180,6 +204,10 @@ pub struct StreamPatch {
     /// True if its next broadcasts have shorter segments.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub low_latency: Option<bool>,
+    /// Announces the start of the next broadcast to its audience. Null withdraws the announcement.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<Timestamp>)]
+    pub starts_at: Option<Option<Timestamp>>,
 }
 
 /// Parameters of the list of streams.
@@ -238,6 +266,9 @@ pub struct SharedStream {
     /// The time at which the link expires. Null if it never does.
     #[schema(required)]
     pub link_expires_at: Option<Timestamp>,
+    /// The announced start of the next broadcast, while the link waits for it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub starts_at: Option<Timestamp>,
     /// The latest broadcast that the link covers, with addresses that play without an account. Null until it begins.
     #[schema(required)]
     pub video: Option<Video>,

@@ -87,6 +87,8 @@ impl References {
             | Kind::Invitation
             | Kind::Token
             | Kind::Session
+            | Kind::Channel
+            | Kind::Handle
             | Kind::Signature
             | Kind::WrongPasswords
             | Kind::Activity

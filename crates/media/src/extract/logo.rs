@@ -1,4 +1,4 @@
-//! Makes the logo of a site from an uploaded picture.
+//! Makes the logo of the site, and the pictures of channels.
 
 use std::path::Path;
 
@@ -8,8 +8,10 @@ use tokio_util::sync::CancellationToken;
 use super::{chosen_poster::picture_error, poster::read_image};
 use crate::{Pipeline, encode::video_input::InputContext, error::PipelineError};
 
-const OPERATION: &str = "make the logo";
-const LOGO_FILE: &str = "logo.png";
+const OPERATION: &str = "make the picture smaller";
+const OUTPUT_FILE: &str = "small";
+/// The width and the height of an avatar, in pixels. Such a photo has about 10 KB.
+const AVATAR_SIDE: u32 = 192;
 /// The maximum width and height, in pixels.
 const SIDE_MAX: u32 = 512;
 /// With four bytes per pixel, even a picture that does not compress has only about 200 KB.
@@ -47,22 +49,52 @@ impl Pipeline {
         work_dir: &Path,
         cancel: &CancellationToken,
     ) -> Result<Logo, PipelineError> {
-        let _permit = self.chosen_posters.acquire(cancel).await?;
-        let (directory, mut arguments, upright) = self.picture_input(OPERATION, picture, work_dir).await?;
         let factor = format!("min(min(1,{SIDE_MAX}/max(iw,ih)),sqrt({PIXELS_MAX}/iw/ih))");
         // Without premultiplying, the colour of transparent pixels would form a dark edge.
         let graph = format!(
-            "[0:v]{upright}format=gbrap,premultiply=inplace=1,\
+            "format=gbrap,premultiply=inplace=1,\
              scale='max(1,iw*{factor})':'max(1,ih*{factor})':flags=area,\
-             unpremultiply=inplace=1,format=rgba,setsar=1,sidedata=delete[logo]"
+             unpremultiply=inplace=1,format=rgba,setsar=1"
         );
-        arguments.option("-filter_complex", graph);
-        arguments.words("-map [logo] -frames:v 1 -c:v png -pred mixed -map_metadata -1 -fflags +bitexact");
-        arguments.words("-f image2 -update 1").word(LOGO_FILE);
+        let png = self.encode_picture(picture, (&graph, "-c:v png -pred mixed"), work_dir, cancel).await?;
+        Logo::from_png(png).ok_or_else(|| PipelineError::transient(OPERATION, "ffmpeg wrote no PNG picture"))
+    }
+
+    /// Turns the middle of a JPEG, PNG or WebP picture into a small square JPEG. Transparent parts become white.
+    ///
+    /// # Errors
+    /// As for [`Self::logo_of_picture`].
+    pub async fn avatar_of_picture(
+        &self,
+        picture: &[u8],
+        work_dir: &Path,
+        cancel: &CancellationToken,
+    ) -> Result<Bytes, PipelineError> {
+        let graph = format!(
+            "format=gbrap,crop='min(iw,ih)':'min(iw,ih)',premultiply=inplace=1,\
+             scale={AVATAR_SIDE}:{AVATAR_SIDE}:flags=area,\
+             geq=r='r(X,Y)+255-alpha(X,Y)':g='g(X,Y)+255-alpha(X,Y)':b='b(X,Y)+255-alpha(X,Y)':a=255,\
+             format=yuvj420p,setsar=1"
+        );
+        self.encode_picture(picture, (&graph, "-c:v mjpeg -q:v 4"), work_dir, cancel).await
+    }
+
+    /// The result has none of the picture's metadata.
+    async fn encode_picture(
+        &self,
+        picture: &[u8],
+        (filters, codec): (&str, &'static str),
+        work_dir: &Path,
+        cancel: &CancellationToken,
+    ) -> Result<Bytes, PipelineError> {
+        let _permit = self.chosen_posters.acquire(cancel).await?;
+        let (directory, mut arguments, upright) = self.picture_input(OPERATION, picture, work_dir).await?;
+        arguments.option("-filter_complex", format!("[0:v]{upright}{filters},sidedata=delete[small]"));
+        arguments.words("-map [small] -frames:v 1").words(codec).words("-map_metadata -1 -fflags +bitexact");
+        arguments.words("-f image2 -update 1").word(OUTPUT_FILE);
         let invocation = self.ffmpeg_run(None, arguments, directory.path(), 0.0);
         let failed = |error| picture_error(OPERATION, error);
         InputContext::default().run(&invocation, cancel, &mut |_: &[u8]| Ok(true)).await.map_err(failed)?;
-        let png = read_image(directory.path(), LOGO_FILE).await.map_err(failed)?;
-        Logo::from_png(png).ok_or_else(|| PipelineError::transient(OPERATION, "ffmpeg wrote no PNG picture"))
+        read_image(directory.path(), OUTPUT_FILE).await.map_err(failed)
     }
 }

@@ -1,7 +1,8 @@
 //! The one way to write a video or a collection.
 //!
-//! A put takes the old and the new record. It ends the grants that somebody has lost, and lets pending edits follow the
-//! audience. It completes the new record, so the caller has exactly what is committed.
+//! A put takes the old and the new record. It ends the grants that somebody has lost, and lets pending edits and the time of
+//! publication follow the audience. It keeps the work of others out of a new owner's channel. It completes the new record, so the
+//! caller has exactly what is committed.
 //!
 //! A renamed group or a joined account loses nothing. For these, the caller also puts the new name into the old record.
 
@@ -105,10 +106,21 @@ async fn complete_video(store: &Store, before: &VideoRecord, after: &mut VideoRe
     let mut compared = before.clone();
     compared.access.users = without_removed(store, &before.access.users, &after.access.users).await?;
     after.end_lost_grants(&compared, store.now());
-    if after.is_being_edited() || after.former_audience.is_some() {
-        let former = store.collections_of(before).await?;
-        let present = store.collections_of(after).await?;
+    if after.access.owner != before.access.owner && after.in_channel == before.in_channel {
+        after.in_channel = Some(false);
+    }
+    let has_edit = after.is_being_edited() || after.former_audience.is_some();
+    let may_change_debut = after.may_change_debut(before);
+    if !has_edit && !may_change_debut {
+        return Ok(());
+    }
+    let former = store.collections_of(before).await?;
+    let present = store.collections_of(after).await?;
+    if has_edit {
         after.follow_edit(before, (&former).into(), (&present).into(), store.now());
+    }
+    if may_change_debut {
+        after.follow_debut(before, (&former).into(), (&present).into(), store.now());
     }
     Ok(())
 }
@@ -122,6 +134,10 @@ async fn complete_collection(
     compared.access.users = without_removed(store, &before.access.users, &after.access.users).await?;
     compared.editors.users = without_removed(store, &before.editors.users, &after.editors.users).await?;
     after.end_lost_grants(&compared, store.now());
+    if after.access.owner != before.access.owner && after.in_channel == before.in_channel {
+        after.in_channel = Some(false);
+    }
+    after.follow_debut(before, store.now());
     Ok(())
 }
 

@@ -5,7 +5,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use sqlx::{QueryBuilder, Row as _, Sqlite, SqliteConnection};
 use triton_api::{CollectionId, UserId};
-use triton_records::{Enrolment, NoticeEntry, NoticeKind, NoticeRecord, OutboxRecord, Recipient, RecordKey};
+use triton_records::{
+    Enrolment, EntriesRecord, NoticeEntry, NoticeKind, NoticeRecord, OutboxRecord, Recipient, RecordKey,
+};
 
 use super::{
     During, ListViewer, Store, StoreError, Stored,
@@ -40,7 +42,8 @@ pub struct NoticeReader<'a> {
     /// With their former names.
     pub groups: &'a [String],
     pub courses: &'a [Enrolment],
-    pub pinned: &'a [CollectionId],
+    /// Tells which collections and channels the person follows, and since when.
+    pub saved: &'a EntriesRecord,
     pub is_admin: bool,
     /// Tells for which videos and collections the person answers.
     pub viewer: &'a ListViewer,
@@ -75,7 +78,8 @@ impl Store {
         limit: u32,
     ) -> Result<Vec<NoticeEntry>, StoreError> {
         let named = reader.groups.iter().map(|group| Recipient::Group(group)).chain([Recipient::Person(reader.id)]);
-        let others = reader.pinned.iter().copied().map(Recipient::Audience);
+        let followed = followed(reader.saved);
+        let others = followed.iter().map(|(recipient, _)| *recipient);
         let all = json_list(named.clone().chain(others).chain(reader.is_admin.then_some(Recipient::Administrators)));
         let mut query =
             window.select("DISTINCT n.at_ms, n.record_key, n.entry, r.value -> ('$.entries[' || n.entry || ']')");
@@ -84,7 +88,8 @@ impl Store {
                WHERE principal IN (SELECT value FROM json_each(",
         );
         let named = named.map(|recipient| recipient.to_string()).chain(course_principals(reader.courses));
-        query.push_bind(json_list(named)).push("))");
+        let named = json_list(named);
+        query.push_bind(named.clone()).push("))");
         if matches!(reader.viewer, ListViewer::Person { can_edit: true, .. }) {
             query.push(format_args!(
                 " UNION ALL {} CROSS JOIN videos v ON v.id = substr(o.principal, 3) WHERE ",
@@ -96,7 +101,14 @@ impl Store {
             query.push(format_args!(" UNION ALL {} WHERE ", roles("m")));
             reader.viewer.push_answers_for_collection(&mut query, "substr(o.principal, 3)");
         }
-        query.push(") ORDER BY +n.at_ms DESC LIMIT ").push_bind(limit);
+        // Videos from the time before somebody followed are no news, unless the collection names this person anyway.
+        let times: Value = followed.iter().map(|(to, since)| (to.to_string(), since.as_millisecond())).collect();
+        query.push(") AND (n.kind NOT IN ('new-video', 'broadcast') OR NOT EXISTS (SELECT 1 FROM json_each(");
+        query.push_bind(times.to_string()).push(
+            ") f WHERE f.key = n.principal AND f.value > n.at_ms) OR n.principal IN (
+                 SELECT 'c:' || collection FROM collection_shares WHERE role <> 'editor' AND principal IN (SELECT value FROM json_each(",
+        );
+        query.push_bind(named).push(")))) ORDER BY +n.at_ms DESC LIMIT ").push_bind(limit);
         let rows = query.build().fetch_all(&self.readers).await.during("listing notices")?;
         Ok(rows.iter().filter_map(|row| serde_json::from_str(row.get(3)).ok()).collect())
     }
@@ -144,6 +156,13 @@ impl Store {
         let row = query.bind(receiver).fetch_one(&self.readers).await.during("counting messages")?;
         Ok((row.get(0), row.get(1)))
     }
+}
+
+/// The recipients that a person has joined by following, each with the time of that.
+fn followed(saved: &EntriesRecord) -> Vec<(Recipient<'static>, Timestamp)> {
+    let pinned_at = |id| saved.pinned_at.get(id).copied().unwrap_or(Timestamp::UNIX_EPOCH);
+    let collections = saved.pinned.iter().map(|id| (Recipient::Audience(*id), pinned_at(id)));
+    collections.chain(saved.follows.iter().map(|follow| (Recipient::Followers(follow.channel), follow.since))).collect()
 }
 
 /// Begins a query over the recipients `o` of all notices for one kind of role.

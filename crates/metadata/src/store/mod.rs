@@ -3,6 +3,7 @@
 pub mod caption_index;
 pub mod catalog_copies;
 mod comments;
+mod discovery;
 mod disk_fault;
 mod early_queries;
 mod job_queries;
@@ -38,6 +39,7 @@ use thiserror::Error;
 use tokio::sync::{broadcast, watch};
 
 pub use comments::thread_queries::{ListedComment, ThreadAccess, ThreadReader};
+pub use discovery::channel_queries::ChannelListing;
 pub(crate) use disk_fault::DISK_FULL;
 pub use job_queries::JobRow;
 pub use library::{
@@ -57,7 +59,7 @@ pub use queue_queries::RunnableWork;
 pub(crate) use reload::{IncomingBatch, PROGRESS_INTERVAL};
 pub use snapshot::Snapshot;
 pub use upload_queries::UnfinishedUploads;
-pub use video_queries::{VideoListing, VideoPosition};
+pub use video_queries::{Followed, VideoListing, VideoPosition};
 pub use write_transaction::WriteTransaction;
 
 use triton_http::Clock;
@@ -227,6 +229,7 @@ fn migrator() -> Migrator {
         migration(16, "former finders", include_str!("../../../../migrations/0016_former_finders.sql")),
         migration(17, "hand-in senders", include_str!("../../../../migrations/0017_hand_in_senders.sql")),
         migration(18, "lent videos", include_str!("../../../../migrations/0018_lent_videos.sql")),
+        migration(19, "channels", include_str!("../../../../migrations/0019_channels.sql")),
     ])
 }
 

@@ -10,8 +10,12 @@ use triton_api::{
 use triton_records::{CollectionRecord, JobRecord, RecordKey, VideoRecord};
 
 use super::{
-    During, StoreError, caption_index::sources::shown_texts, comments, library::audience_rows, message_queries, people,
-    search_words, title_order,
+    During, StoreError,
+    caption_index::sources::shown_texts,
+    comments,
+    discovery::{channel_queries, debut_rows, view_counts},
+    library::audience_rows,
+    message_queries, people, search_words, title_order,
 };
 
 type WriteTx = Transaction<'static, Sqlite>;
@@ -35,6 +39,8 @@ enum Listed {
     Comment,
     Outbox,
     Person,
+    Channel,
+    Counters,
 }
 
 impl Listed {
@@ -49,9 +55,11 @@ impl Listed {
             Comment => Some(Self::Comment),
             Outbox => Some(Self::Outbox),
             User => Some(Self::Person),
+            Channel => Some(Self::Channel),
+            Statistics => Some(Self::Counters),
             Plan | Track | Renditions | History | Upload | Trash | Link | Entries | Instructions | Saved | UserName
             | Identity | Group | Position | Invitation | Token | Session | Signature | WrongPasswords | Activity
-            | Statistics | Attendance | Stream | YearEnd | Webhook | Lti | Launch | Grade | Access | Site | Cluster
+            | Handle | Attendance | Stream | YearEnd | Webhook | Lti | Launch | Grade | Access | Site | Cluster
             | Worker | BackupFile | BackupTask | Unknown => None,
         }
     }
@@ -91,6 +99,8 @@ pub(super) async fn put(transaction: &mut WriteTx, key: &RecordKey, json: &str) 
         Some(Listed::Notice) => message_queries::put_notices(transaction, key, json).await,
         Some(Listed::Outbox) => message_queries::put_message(transaction, key, json).await,
         Some(Listed::Person) => people::put(transaction, key, json).await,
+        Some(Listed::Channel) => channel_queries::put(transaction, key, json).await,
+        Some(Listed::Counters) => view_counts::put(transaction, key, json).await,
         None => Ok(()),
     }
 }
@@ -119,6 +129,12 @@ pub(super) async fn reread_unlisted(transaction: &mut WriteTx) -> Result<(), Sto
              SELECT key, value FROM records r WHERE key > max(?1, 'user/') AND key < 'user0'
                AND NOT EXISTS (SELECT 1 FROM people p WHERE p.id = substr(r.key, 6))
              UNION ALL
+             SELECT key, value FROM records r WHERE key > max(?1, 'channel/') AND key < 'channel0' AND key NOT LIKE '%/picture'
+               AND NOT EXISTS (SELECT 1 FROM channels c WHERE c.owner = substr(r.key, 9))
+             UNION ALL
+             SELECT key, value FROM records r WHERE key > max(?1, 'statistics/') AND key < 'statistics0'
+               AND NOT EXISTS (SELECT 1 FROM video_views n WHERE n.id = substr(r.key, 12))
+             UNION ALL
              SELECT r.key, r.value FROM jobs j JOIN records r ON r.key = j.record_key WHERE j.state = ?2 AND r.key > ?1
              ORDER BY 1 LIMIT ?3",
         )
@@ -142,7 +158,10 @@ pub fn check(key: &RecordKey, json: &str) -> Result<(), StoreError> {
         Some(Listed::Video) => serde_json::from_str::<VideoRecord>(json).map(drop),
         Some(Listed::Collection) => serde_json::from_str::<CollectionRecord>(json).map(drop),
         Some(Listed::Job) => serde_json::from_str::<JobRecord>(json).map(drop),
-        Some(Listed::Comment | Listed::Notice | Listed::Outbox | Listed::Person) | None => Ok(()),
+        Some(
+            Listed::Comment | Listed::Notice | Listed::Outbox | Listed::Person | Listed::Channel | Listed::Counters,
+        )
+        | None => Ok(()),
     };
     decoded.map_err(|source| StoreError::Decode { key: key.clone(), source })
 }
@@ -160,20 +179,41 @@ pub(super) async fn delete(transaction: &mut WriteTx, key: &RecordKey) -> Result
         Some(Listed::Notice) => message_queries::delete_notices(transaction, key).await,
         Some(Listed::Outbox) => message_queries::delete_message(transaction, key).await,
         Some(Listed::Person) => people::delete(transaction, key).await,
+        Some(Listed::Channel) => channel_queries::delete(transaction, key).await,
+        Some(Listed::Counters) => view_counts::delete(transaction, key).await,
         None => Ok(()),
     }
 }
 
 async fn put_video(transaction: &mut WriteTx, key: &RecordKey, video: &VideoRecord) -> Result<(), StoreError> {
+    let row_id = put_video_row(transaction, key, video).await?;
+    unlist_text(transaction, row_id).await?;
+    sqlx::query("INSERT INTO video_search (rowid, title, description) VALUES (?, ?, ?)")
+        .bind(row_id)
+        .bind(search_words::indexed(&video.title))
+        .bind(search_words::indexed(&format!("{}\n{}", video.description, video.tags.join("\n"))))
+        .execute(&mut **transaction)
+        .await
+        .during("indexing a video's text")?;
+    audience_rows::put_video(transaction, row_id, video).await?;
+    debut_rows::put_video(transaction, row_id, video).await?;
+    put_captions(transaction, row_id, video).await
+}
+
+/// Returns the id of the row.
+async fn put_video_row(transaction: &mut WriteTx, key: &RecordKey, video: &VideoRecord) -> Result<i64, StoreError> {
+    let debut = video.own_debut();
     let row = sqlx::query(
         "INSERT INTO videos (id, record_key, state, visibility, title_key, created_ms, generation, owner, original_bytes,
              collection, recorded_ms, duration_ms, listed_from_ms, has_links, downloads_off, is_unreleased, hand_in_link,
-             title_order, listed_until_ms, is_lent, hand_in_sender, hand_in_bytes)
-         VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21, ?22)
+             title_order, listed_until_ms, is_lent, hand_in_sender, hand_in_bytes, channel, debut_ms, published_ms, breadth, views)
+         VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21, ?22,
+             ?23, ?24, ?24, ?25, ifnull((SELECT views FROM video_views WHERE id = ?1), 0))
          ON CONFLICT (id) DO UPDATE SET state = ?3, visibility = ?4, title_key = ?5, generation = ?7, owner = ?8,
              original_bytes = ?9, collection = ?10, recorded_ms = ?11, duration_ms = ?12, listed_from_ms = ?13,
              has_links = ?14, downloads_off = ?15, is_unreleased = ?16, hand_in_link = ?17, title_order = ?18,
-             listed_until_ms = ?19, is_lent = ?20, hand_in_sender = ?21, hand_in_bytes = ?22
+             listed_until_ms = ?19, is_lent = ?20, hand_in_sender = ?21, hand_in_bytes = ?22, channel = ?23, debut_ms = ?24,
+             published_ms = ?24, breadth = ?25
          RETURNING row_id",
     )
     .bind(video.id.to_string())
@@ -198,20 +238,13 @@ async fn put_video(transaction: &mut WriteTx, key: &RecordKey, video: &VideoReco
     .bind(!video.loans.is_empty())
     .bind(video.hand_in.as_ref().and_then(|hand_in| hand_in.sender).map(|sender| sender.to_string()))
     .bind(video.hand_in.as_ref().map(|hand_in| i64::try_from(hand_in.len_bytes).unwrap_or(i64::MAX)))
+    .bind(video.channel_owner().map(|owner| owner.to_string()))
+    .bind(debut.at.as_millisecond())
+    .bind(debut.breadth as u8)
     .fetch_one(&mut **transaction)
     .await
     .during("listing a video")?;
-    let row_id: i64 = row.get(0);
-    unlist_text(transaction, row_id).await?;
-    sqlx::query("INSERT INTO video_search (rowid, title, description) VALUES (?, ?, ?)")
-        .bind(row_id)
-        .bind(search_words::indexed(&video.title))
-        .bind(search_words::indexed(&format!("{}\n{}", video.description, video.tags.join("\n"))))
-        .execute(&mut **transaction)
-        .await
-        .during("indexing a video's text")?;
-    audience_rows::put_video(transaction, row_id, video).await?;
-    put_captions(transaction, row_id, video).await
+    Ok(row.get(0))
 }
 
 /// The time from which the audience finds the video in lists. A failed video may still play in an earlier generation.

@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use serde::de::DeserializeOwned;
 use sqlx::{QueryBuilder, Row, Sqlite, sqlite::SqliteRow};
 use triton_api::{
-    Language, UserId, VideoId,
+    CollectionId, Language, UserId, VideoId,
     rest::{
         caption::CaptionFilter,
         video::{VideoSort, VideoState, Visibility},
@@ -20,7 +20,7 @@ use triton_records::{CaptionRecord, Media, RecordKey, VideoRecord, folded_tag};
 
 use super::{
     During, ListViewer, Store, StoreError, Stored, decode_row,
-    library::list_viewer::Candidates,
+    library::{json_list, list_viewer::Candidates},
     projection::{DELETED, enum_name},
     search_words::match_expression,
     title_order,
@@ -49,6 +49,8 @@ pub struct VideoListing {
     pub language: Option<Language>,
     /// Only videos whose upload began before this time.
     pub before: Option<Timestamp>,
+    /// Only videos whose upload began at this time or later.
+    pub since: Option<Timestamp>,
     /// Only videos that were recorded, or else uploaded, in this period.
     pub recorded_from: Option<Timestamp>,
     pub recorded_before: Option<Timestamp>,
@@ -70,6 +72,35 @@ pub struct VideoListing {
     pub captions: Option<CaptionFilter>,
     /// Only these few videos.
     pub among: Option<Vec<VideoId>>,
+    /// Only the videos in the channel of this person.
+    pub channel: Option<UserId>,
+    /// Only recent videos from these sources.
+    pub followed: Option<Followed>,
+}
+
+/// The sources that a person follows.
+#[derive(Debug, Clone)]
+pub struct Followed {
+    /// The owners of the channels.
+    pub channels: Vec<UserId>,
+    pub collections: Vec<CollectionId>,
+    /// Videos that were published earlier are left out.
+    pub since: Timestamp,
+}
+
+impl Followed {
+    fn push(&self, query: &mut QueryBuilder<Sqlite>, now: Timestamp) {
+        const LIST: &str = "IN (SELECT value FROM json_each(";
+        query.push(" AND v.published_ms >= ").push_bind(self.since.as_millisecond());
+        query.push(format_args!(" AND (+v.channel {LIST}")).push_bind(json_list(&self.channels));
+        query.push(format_args!(")) OR +v.collection {LIST}")).push_bind(json_list(&self.collections));
+        query.push(format_args!(")) OR +v.row_id IN (SELECT video FROM video_loans WHERE collection {LIST}"));
+        query
+            .push_bind(json_list(&self.collections))
+            .push(")) AND from_ms <= ")
+            .push_bind(now.as_millisecond())
+            .push("))");
+    }
 }
 
 impl VideoListing {
@@ -85,6 +116,7 @@ impl VideoListing {
         }
         for (condition, time) in [
             (" AND v.created_ms < ", self.before),
+            (" AND v.created_ms >= ", self.since),
             (" AND v.recorded_ms >= ", self.recorded_from),
             (" AND v.recorded_ms < ", self.recorded_before),
         ] {
@@ -112,7 +144,13 @@ impl VideoListing {
         }
         if let Some(ids) = &self.among {
             query.push(" AND v.id IN (SELECT value FROM json_each(");
-            query.push_bind(super::library::json_list(ids)).push("))");
+            query.push_bind(json_list(ids)).push("))");
+        }
+        if let Some(owner) = self.channel {
+            query.push(" AND v.channel = ").push_bind(owner.to_string());
+        }
+        if let Some(followed) = &self.followed {
+            followed.push(&mut query, now);
         }
         match_text(&mut query, self.search.as_deref(), self.tag.as_deref()).then_some(query)
     }
@@ -166,7 +204,7 @@ impl Store {
                LEFT JOIN records r ON r.key = iif(state = 'ready', NULL, record_key) AND instr(r.value, '"replacement":')
                WHERE owner IN (SELECT value FROM json_each("#,
         );
-        query.push_bind(super::library::json_list(owners)).push("))");
+        query.push_bind(json_list(owners)).push("))");
         let rows = query.push(" GROUP BY owner, r.key").build().fetch_all(&self.readers).await;
         let mut used = HashMap::new();
         for row in rows.during("adding up the sizes of videos")? {
@@ -206,6 +244,8 @@ impl Store {
             VideoSort::Oldest => ("v.created_ms", "ASC", ">"),
             VideoSort::Recorded => ("v.recorded_ms", "DESC", "<"),
             VideoSort::RecordedOldest => ("v.recorded_ms", "ASC", ">"),
+            VideoSort::Published => ("v.published_ms", "DESC", "<"),
+            VideoSort::Views => ("v.views", "DESC", "<"),
             VideoSort::Largest => ("v.original_bytes", "DESC", "<"),
             VideoSort::Title if title_order::is_default(listing.language.as_ref()) => ("v.title_order", "ASC", ">"),
             VideoSort::Title => return self.videos_by_title(listing).await,
@@ -242,8 +282,11 @@ impl Store {
 
     /// Returns true if it is faster to sort the videos that the viewer reaches than to read the library until a page is full.
     async fn reaches_few(&self, listing: &VideoListing) -> Result<bool, StoreError> {
-        let has_filter =
-            listing.deleted || listing.tag.is_some() || listing.search.is_some() || listing.among.is_some();
+        let has_filter = listing.deleted
+            || listing.tag.is_some()
+            || listing.search.is_some()
+            || listing.among.is_some()
+            || listing.channel.is_some();
         if has_filter || !matches!(listing.viewer, ListViewer::Public | ListViewer::Person { .. }) {
             return Ok(false);
         }

@@ -9,6 +9,7 @@
 //! Every decision compares the times with the clock, and grants end with them. So no task has to publish or to hide a video.
 
 mod admission;
+mod debut;
 mod former;
 mod keepers;
 mod losses;
@@ -18,6 +19,7 @@ use triton_api::{CollectionId, LinkId, rest::video::Visibility};
 
 pub use self::{
     admission::{Action, Admission, Principal, Use, Via},
+    debut::{Breadth, Debut},
     former::FormerAudience,
     keepers::{Keeper, Keepers, Memberships, holders_of_address},
 };

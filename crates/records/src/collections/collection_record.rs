@@ -3,6 +3,8 @@
 //! Every decision about one of its videos reads the collection's record. So the long lists of videos have a record of
 //! their own.
 
+use std::collections::BTreeMap;
+
 use jiff::{Timestamp, civil::Date, tz::TimeZone};
 use serde::{Deserialize, Serialize};
 use triton_api::{
@@ -10,7 +12,7 @@ use triton_api::{
     rest::{collection::CollectionOrder, video::Visibility},
 };
 
-use crate::{Assignments, Availability, CourseId, LinkRecord, VideoAccess};
+use crate::{Assignments, Availability, CourseId, Follow, LinkRecord, VideoAccess, audience::Debut};
 
 /// The record of a collection. The videos name their home in their own records.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -57,6 +59,15 @@ pub struct CollectionRecord {
     /// True if that day had passed at the time of a restore, and nobody has confirmed it since.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub deletion_waits: bool,
+    /// The video whose poster stands for it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cover: Option<VideoId>,
+    /// The beginning of its widest audience so far.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub debut: Option<Debut>,
+    /// Set if somebody has decided if it is in its owner's channel, or if it has had another owner.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub in_channel: Option<bool>,
     pub created_at: Timestamp,
     /// Fields of newer versions.
     #[serde(skip)]
@@ -88,6 +99,9 @@ impl CollectionRecord {
             is_archived: false,
             delete_on: None,
             deletion_waits: false,
+            cover: None,
+            debut: None,
+            in_channel: None,
             created_at: now,
             rest: UnknownFields::new(),
         }
@@ -146,7 +160,7 @@ impl People {
     }
 }
 
-/// The order and the shortcuts of a collection, or the saved videos and the pins of a person.
+/// The order and the shortcuts of a collection, or the saved videos, the pins and the followed channels of a person.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EntriesRecord {
     /// The version of this shape.
@@ -158,6 +172,11 @@ pub struct EntriesRecord {
     pub shortcuts: Vec<VideoId>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pinned: Vec<CollectionId>,
+    /// The times of the pins. Earlier versions did not store them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub pinned_at: BTreeMap<CollectionId, Timestamp>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub follows: Vec<Follow>,
     /// The time up to which the person has read their notices.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notices_read_at: Option<Timestamp>,
@@ -173,6 +192,8 @@ impl Default for EntriesRecord {
             order: Vec::new(),
             shortcuts: Vec::new(),
             pinned: Vec::new(),
+            pinned_at: BTreeMap::new(),
+            follows: Vec::new(),
             notices_read_at: None,
             rest: UnknownFields::new(),
         }

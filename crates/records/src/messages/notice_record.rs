@@ -42,6 +42,9 @@ pub struct NoticeEntry {
     pub videos: Vec<VideoId>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub collection: Option<CollectionId>,
+    /// The owner of the channel whose followers get it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub channel: Option<UserId>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub comment: Option<CommentId>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -86,6 +89,8 @@ pub enum Recipient<'a> {
     Group(&'a str),
     /// The people and groups that a collection names, and the people who have pinned it.
     Audience(CollectionId),
+    /// The people who follow the channel of this person.
+    Followers(UserId),
     /// The owner and the editors of a collection. The administrators stand in if none of them is active.
     Managers(CollectionId),
     /// The owner of a video. The managers of its home stand in if the owner is not active.
@@ -106,6 +111,7 @@ impl fmt::Display for Recipient<'_> {
             Self::Person(id) => write!(f, "u:{id}"),
             Self::Group(name) => write!(f, "g:{name}"),
             Self::Audience(id) => write!(f, "c:{id}"),
+            Self::Followers(id) => write!(f, "f:{id}"),
             Self::Managers(id) => write!(f, "m:{id}"),
             Self::Owner(id) => write!(f, "v:{id}"),
             Self::Administrators => f.write_str("admins"),
@@ -123,6 +129,7 @@ impl NoticeEntry {
             by: None,
             videos: Vec::new(),
             collection: None,
+            channel: None,
             comment: None,
             assignment: None,
             deadline: None,

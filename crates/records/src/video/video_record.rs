@@ -13,7 +13,8 @@ use triton_api::{
 };
 
 use crate::{
-    Availability, CaptionRecord, Deferred, Event, ImportRecord, LoanRecord, Media, audience::FormerAudience,
+    Availability, CaptionRecord, Deferred, Event, ImportRecord, LoanRecord, Media,
+    audience::{Debut, FormerAudience},
     title_of_file,
 };
 
@@ -73,6 +74,12 @@ pub struct VideoRecord {
     /// Set if its upload asked to wait for a release. A hand-in has its own mark.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub is_released: Option<bool>,
+    /// The beginning of its widest audience so far.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub debut: Option<Debut>,
+    /// Set if somebody has decided if it is in its owner's channel, or if it has had another owner.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub in_channel: Option<bool>,
     /// The people who have kept their rights since its pending edit began.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub former_audience: Option<FormerAudience>,
@@ -320,6 +327,8 @@ impl VideoRecord {
             available_until: None,
             hand_in: None,
             is_released: None,
+            debut: None,
+            in_channel: None,
             former_audience: None,
             expected_files: None,
             is_bulk: false,

@@ -23,20 +23,14 @@ pub(crate) fn of_video(
     by: Option<UserId>,
     now: Timestamp,
 ) -> Vec<NoticeEntry> {
-    if after.replaces.is_some()
-        || before.is_some_and(|before| before.deleted_at.is_some() || before.is_being_restored())
-    {
+    if is_no_news(before, after) {
         return Vec::new();
     }
     let reached = before.map(|before| reach(before, now)).unwrap_or_default();
     let about =
         |kind, to: Option<Recipient<'_>>| NoticeEntry { videos: vec![after.id], ..NoticeEntry::new(kind, to, now) };
     let mut notices: Vec<NoticeEntry> = Vec::new();
-    // A library that moves in is no news to its audience.
-    let is_moving_in = after.import.is_some()
-        && after.is_left_to_import(now)
-        && before.is_some_and(|before| before.published.is_none());
-    let audiences = if is_moving_in { Vec::new() } else { reach(after, now) };
+    let audiences = if is_moving_in(before, after, now) { Vec::new() } else { reach(after, now) };
     for (recipient, start) in audiences {
         if reached.iter().any(|(known, former)| *known == recipient && (*former <= now || *former == start)) {
             continue;
@@ -64,14 +58,55 @@ pub(crate) fn of_video(
     notices
 }
 
+/// The owner of the video's channel, and the notice for its followers, if the video has begun to play or has a new time of
+/// publication. Readers who do not find the video do not get the notice.
+pub(crate) fn for_followers(
+    before: Option<&VideoRecord>,
+    after: &VideoRecord,
+    now: Timestamp,
+) -> Option<(UserId, NoticeEntry)> {
+    let start = |video: &VideoRecord| is_offered(video, now).then(|| video.own_debut().at);
+    let is_new = start(after).is_some() && before.and_then(start) < start(after);
+    let is_earlier =
+        before.and_then(start).is_some_and(|former| former > now && start(after).is_some_and(|at| at < former));
+    let is_repeated = before.is_some_and(|before| is_shown_again(before, after, now));
+    if !(is_new || is_earlier) || is_repeated || is_no_news(before, after) || is_moving_in(before, after, now) {
+        return None;
+    }
+    let owner = after.channel_owner()?;
+    let kind = if after.is_on_air() { NoticeKind::Broadcast } else { NoticeKind::NewVideo };
+    let deadline = after.available_from.filter(|start| *start > now);
+    let notice = NoticeEntry::new(kind, [Recipient::Followers(owner)], deadline.unwrap_or(now));
+    Some((owner, NoticeEntry { videos: vec![after.id], channel: Some(owner), deadline, ..notice }))
+}
+
+/// Returns true if a video that has had its audience returns to it, or only gets another start in the past.
+fn is_shown_again(before: &VideoRecord, after: &VideoRecord, now: Timestamp) -> bool {
+    let former = before.own_debut();
+    let was_shown = before.debut.is_some() || (is_offered(before, now) && before.has_started(now));
+    let is_wider = after.debut.is_some_and(|debut| debut.breadth > former.breadth);
+    before.published.is_some() && was_shown && after.has_started(now) && !is_wider
+}
+
+/// Returns true for the upload of a new file, and for a video that returns from the trash or a backup.
+fn is_no_news(before: Option<&VideoRecord>, after: &VideoRecord) -> bool {
+    after.replaces.is_some() || before.is_some_and(|before| before.deleted_at.is_some() || before.is_being_restored())
+}
+
+/// A library that moves in is no news to its audience.
+fn is_moving_in(before: Option<&VideoRecord>, after: &VideoRecord, now: Timestamp) -> bool {
+    after.import.is_some() && after.is_left_to_import(now) && before.is_some_and(|before| before.published.is_none())
+}
+
+/// Returns true if the video plays for its audience, now or from its start.
+fn is_offered(video: &VideoRecord, now: Timestamp) -> bool {
+    let plays = video.published.is_some() || video.is_on_air();
+    plays && !video.awaits_release() && video.deleted_at.is_none() && video.available_until.is_none_or(|end| end > now)
+}
+
 /// The audiences that can play a video, each with the time from which they can.
 fn reach(video: &VideoRecord, now: Timestamp) -> Vec<(Recipient<'_>, Timestamp)> {
-    let plays = video.published.is_some() || video.is_on_air();
-    if !plays
-        || video.awaits_release()
-        || video.deleted_at.is_some()
-        || video.available_until.is_some_and(|end| end <= now)
-    {
+    if !is_offered(video, now) {
         return Vec::new();
     }
     let start = |one: Admission<'_>| one.times().from.unwrap_or(Timestamp::UNIX_EPOCH);

@@ -7,11 +7,14 @@ pub(crate) mod subscriptions;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use triton_api::{
-    WebhookId,
+    UserId, WebhookId,
     rest::{transcription::TranscriptionState, video::VideoState},
 };
-use triton_metadata::journal::{Change, JournalError};
-use triton_records::{CaptionRecord, OutboxRecord, VideoRecord};
+use triton_metadata::{
+    journal::{Change, JournalError},
+    store::StoreError,
+};
+use triton_records::{CaptionRecord, NoticeEntry, OutboxRecord, VideoRecord};
 
 use crate::base::Base;
 
@@ -55,8 +58,27 @@ pub(crate) async fn announce(
     before: Option<&VideoRecord>,
     after: Option<&VideoRecord>,
 ) -> Result<Change, JournalError> {
-    let notices = after.map(|after| causes::of_video(before, after, None, app.now())).unwrap_or_default();
+    let notices = match after {
+        Some(after) => notices(app, before, after, None).await.map_err(JournalError::Unavailable)?,
+        None => Vec::new(),
+    };
     add_to(app, change.with_notices(notices, app.now())?, of_video(app, before, after)).await
+}
+
+/// The notices of a change of a video. `by` is the person who has edited it.
+pub(crate) async fn notices(
+    app: &Base,
+    before: Option<&VideoRecord>,
+    after: &VideoRecord,
+    by: Option<UserId>,
+) -> Result<Vec<NoticeEntry>, StoreError> {
+    let mut notices = causes::of_video(before, after, by, app.now());
+    if let Some((owner, notice)) = causes::for_followers(before, after, app.now())
+        && app.store.channel(owner).await?.is_some()
+    {
+        notices.push(notice);
+    }
+    Ok(notices)
 }
 
 /// Adds events to the change that causes them. This takes one operation, and none if nobody has subscribed.

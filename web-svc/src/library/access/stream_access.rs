@@ -43,9 +43,18 @@ pub(crate) async fn find_visible(
 ) -> Result<Stored<StreamRecord>, ApiError> {
     let missing = || ApiError::not_found(format!("There is no stream {id}."));
     let stream = find_stream(app, id).await?.ok_or_else(missing)?;
-    let video = stream.value.as_video(app.now());
+    if is_stream_visible(app, caller, &stream.value).await? { Ok(stream) } else { Err(missing()) }
+}
+
+/// Returns true if the caller could watch the next broadcast of the stream.
+pub(crate) async fn is_stream_visible(
+    app: &Library,
+    caller: &Identity,
+    stream: &StreamRecord,
+) -> Result<bool, StoreError> {
+    let video = stream.as_video(app.now());
     let home = app.store.home_of(&video).await?;
-    if may(caller, Action::Watch, &video, home.as_ref(), app.now()) { Ok(stream) } else { Err(missing()) }
+    Ok(may(caller, Action::Watch, &video, home.as_ref(), app.now()))
 }
 
 /// Finds a stream that the caller manages.

@@ -19,14 +19,14 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::store::{StoreError, Stored};
 use triton_records::{
-    LinkRecord, People, VideoCollections, VideoRecord, api_view,
+    CollectionRecord, LinkRecord, People, VideoCollections, VideoRecord, api_view,
     audience::{Use, guests_download},
 };
 
 use super::{audience, download, loan_view};
 use crate::{
     base::http::etag::Tagged,
-    library::{Library, collections::people, videos::lifecycle::forecast},
+    library::{Library, channels, collections::people, site, videos::lifecycle::forecast},
 };
 
 /// Converts a video to its API type for a caller who may watch it.
@@ -43,7 +43,7 @@ pub(crate) async fn view_through(
     through: Option<CollectionId>,
 ) -> Result<Video, ApiError> {
     let (home, prefix) = (collections.home.as_ref(), media_prefix(app, caller, record, collections, through).await?);
-    let mut video = common_view(app, record, &prefix).await?;
+    let mut video = common_view(app, record, home, &prefix).await?;
     video.ready_in_minutes = Box::pin(forecast::ready_in_minutes(app, record)).await?;
     video.download = video.download.and(download::address(app, caller, record, collections).await?);
     video.can_manage = may(caller, Action::Manage, record, home, app.now());
@@ -95,10 +95,20 @@ pub(crate) async fn view_through(
 }
 
 /// The part of a view that only depends on the `prefix` of its addresses.
-async fn common_view(app: &Library, record: &VideoRecord, prefix: &str) -> Result<Video, ApiError> {
+async fn common_view(
+    app: &Library,
+    record: &VideoRecord,
+    home: Option<&CollectionRecord>,
+    prefix: &str,
+) -> Result<Video, ApiError> {
     let mut video = api_view::video(record, app.jobs_of(record).await?.progress, prefix);
     if let Some(playback) = &mut video.playback {
         playback.media_url = app.media_url.as_ref().map(ToString::to_string);
+    }
+    video.published_at = Some(record.published_at(home));
+    video.channel = channels::name_of(app, record.channel_owner()).await?;
+    if site::read(&app.store).await?.show_views {
+        video.views = Some(app.store.views_of(record.id).await?);
     }
     Ok(video)
 }
@@ -146,8 +156,8 @@ fn notices(record: &VideoRecord, collections: &VideoCollections, now: Timestamp)
 pub(crate) async fn view_with_link(app: &Library, record: &VideoRecord, link: &LinkRecord) -> Result<Video, ApiError> {
     let now = app.now();
     let grant = app.accounts.grants().await?.issue(record.id, Reason::Link(link.id), now, link.expires_at);
-    let mut video = common_view(app, record, &format!("{}{grant}", grant::PREFIX)).await?;
     let home = app.store.home_of(record).await?;
+    let mut video = common_view(app, record, home.as_ref(), &format!("{}{grant}", grant::PREFIX)).await?;
     video.download = video.download.filter(|_| guests_download(record, home.as_ref(), link.id, app.now()));
     Ok(video)
 }

@@ -21,6 +21,7 @@ use super::{entries, loans::Borrowed, people};
 use crate::library::{
     Library,
     access::{self, collection_address, loan_view, view_through, view_with_link},
+    channels,
     links::hand_ins,
     videos::watch_positions,
 };
@@ -52,7 +53,7 @@ impl Visit<'_> {
             editors = Some(people::names(app, collection.editors.clone()).await?);
             audience = Some(access::audience(app, caller, Watchable::Collection(collection)).await?);
         }
-        let cover = match videos.iter().find(|video| video.duration_ms.is_some()) {
+        let cover = match covers(collection, videos).next() {
             Some(first) => self.video(first.id).await?,
             None => None,
         };
@@ -63,6 +64,7 @@ impl Visit<'_> {
             order: collection.order,
             visibility: collection.visibility,
             owner: people::owner_name(app, caller, &collection.access).await?,
+            channel: channels::name_of(app, collection.channel_owner()).await?,
             shared_with,
             editors,
             audience,
@@ -91,6 +93,7 @@ impl Visit<'_> {
             duration_ms: videos.iter().filter_map(|video| video.duration_ms).sum(),
             unreleased_count: videos.iter().filter(|video| video.is_unreleased).count(),
             poster: cover.and_then(|video| video.playback?.poster),
+            cover: collection.cover.filter(|id| videos.iter().any(|video| video.id == *id)),
             last_watched: None,
             download: None,
             feed: (collection.visibility == Visibility::Public)
@@ -195,6 +198,15 @@ impl Visit<'_> {
             && !reaches_audience(&record, &collections, collection, app.now());
         Ok(Some(video))
     }
+}
+
+/// The videos whose poster can stand for a collection, the preferred one first.
+pub(crate) fn covers<'a>(
+    collection: &CollectionRecord,
+    videos: &'a [ListedVideo],
+) -> impl Iterator<Item = &'a ListedVideo> {
+    let chosen = videos.iter().find(|video| collection.cover == Some(video.id));
+    chosen.into_iter().chain(videos).filter(|video| video.duration_ms.is_some())
 }
 
 async fn course(app: &Library, collection: &CollectionRecord) -> Result<Option<Course>, ApiError> {

@@ -126,9 +126,13 @@ pub(crate) async fn set_pins(
     is_kept: impl Fn(CollectionId) -> bool,
     added: Option<CollectionId>,
 ) -> Result<(), ApiError> {
-    change(app, &CollectionRecord::saved_by(person, app.now()), |EntriesRecord { pinned, .. }| {
+    edit_saved(app, person, |EntriesRecord { pinned, pinned_at, .. }| {
         pinned.retain(|id| is_kept(*id));
-        pinned.extend(added.filter(|id| !pinned.contains(id)));
+        if let Some(id) = added.filter(|id| !pinned.contains(id)) {
+            pinned.push(id);
+            pinned_at.insert(id, app.now());
+        }
+        pinned_at.retain(|id, _| pinned.contains(id));
         let detail = format!("You can pin at most {PINS_MAX} collections. Unpin one first.");
         if pinned.len() > PINS_MAX {
             Err(ApiError::new(ProblemType::Conflict, detail).with_code(ProblemCode::TooManyPins))
@@ -141,11 +145,20 @@ pub(crate) async fn set_pins(
 
 /// Marks a person's notices up to this time as read.
 pub(crate) async fn set_notices_read(app: &Library, person: UserId, until: Timestamp) -> Result<(), ApiError> {
-    change(app, &CollectionRecord::saved_by(person, app.now()), |entries| {
+    edit_saved(app, person, |entries| {
         entries.notices_read_at = entries.notices_read_at.max(Some(until));
         Ok(())
     })
     .await
+}
+
+/// Changes the record with a person's saved videos.
+pub(crate) async fn edit_saved(
+    app: &Library,
+    person: UserId,
+    edit: impl Fn(&mut EntriesRecord) -> Result<(), ApiError>,
+) -> Result<(), ApiError> {
+    change(app, &CollectionRecord::saved_by(person, app.now()), edit).await
 }
 
 fn check_count(videos: usize) -> Result<(), Refusal> {

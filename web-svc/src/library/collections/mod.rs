@@ -16,13 +16,13 @@ pub(crate) mod routes;
 
 use triton_accounts::{Action, AuditDetail, Identity, NotedChange, links::collection_link_key, reaches_further};
 use triton_api::{
-    CollectionId, Refusal,
+    CollectionId, ProblemType, Refusal, VideoId,
     rest::{collection::CollectionPatch, feature::Feature},
 };
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, decide},
-    store::Stored,
+    store::{EntryListing, Stored},
 };
 use triton_records::{CollectionRecord, People, RecordKey, Title};
 
@@ -31,6 +31,7 @@ use crate::{
     library::{
         Library,
         access::{no_collection, require_on_collection},
+        channels,
         links::assignments,
         streams,
         videos::details::checked_time,
@@ -150,6 +151,8 @@ async fn patched(
         require_on_collection(caller, Action::Own, before, app.now())?;
         after.access.owner = Some(people::creator(app, name).await?);
     }
+    channels::check_choice(caller, patch.in_channel, after.access.owner)?;
+    check_cover(app, caller, before, patch.cover.flatten()).await?;
     match patch.takes_attendance {
         Some(true) if before.attendance_since.is_none() => {
             app.membership.require(Feature::Attendance)?;
@@ -186,6 +189,19 @@ async fn patched(
     Ok((after, changes))
 }
 
+async fn check_cover(
+    app: &Library,
+    caller: &Identity,
+    collection: &CollectionRecord,
+    cover: Option<VideoId>,
+) -> Result<(), ApiError> {
+    let Some(id) = cover else { return Ok(()) };
+    if entries::listed(app, caller, collection, EntryListing::default()).await?.iter().any(|video| video.id == id) {
+        return Ok(());
+    }
+    Err(ApiError::new(ProblemType::Unprocessable, "`cover` must be a video of the collection."))
+}
+
 /// The changes of the end and of the archive. Older processes would ignore both.
 fn noted_ends(
     app: &Library,
@@ -220,6 +236,8 @@ fn with_details(before: &CollectionRecord, patch: &CollectionPatch) -> Result<Co
     }
     after.is_archived = patch.archived.unwrap_or(after.is_archived);
     after.allow_comments = patch.allow_comments.unwrap_or(after.allow_comments);
+    after.cover = patch.cover.unwrap_or(after.cover);
+    after.in_channel = patch.in_channel.or(after.in_channel);
     after.order = patch.order.unwrap_or(after.order);
     after.visibility = patch.visibility.unwrap_or(after.visibility);
     Ok(after)

@@ -1,8 +1,10 @@
-//! The settings of the site. They and the logo are records, so backups and exports need no blob for them.
+//! The settings of the site. They, the logo and the front page are records, so backups and exports need no blob for them.
 //!
 //! They can come from an import, so they are checked again when they are read.
 
+pub(crate) mod front_page;
 pub(crate) mod logo;
+pub mod public;
 pub mod routes;
 mod settings_record;
 pub(crate) mod web_app;
@@ -53,29 +55,39 @@ pub(crate) async fn edit(app: &Library, patch: &SitePatch) -> Result<Changed, Ap
     if patch.second_factor_roles.iter().flatten().any(|roles| !roles.is_empty()) {
         app.membership.require(Feature::SecondFactor)?;
     }
-    let apply = |record: &mut SettingsRecord| Ok(record.apply(patch)?);
-    update(app, apply, || Ok(Change::new())).await
+    decide(&*app.journal, || async {
+        let (front_page_settings, others) = front_page::with_patch(&app.store, patch).await?;
+        let (mut changed, change) = rewritten(app, |record| Ok(record.apply(patch)?), others).await?;
+        changed.settings.extend(front_page_settings);
+        Ok((changed, change))
+    })
+    .await
 }
 
 /// Rewrites the record of the settings, and commits `others` with it.
 async fn update(
     app: &Library,
     apply: impl Fn(&mut SettingsRecord) -> Result<(), ApiError>,
-    others: impl Fn() -> Result<Change, ApiError>,
+    others: Change,
 ) -> Result<Changed, ApiError> {
-    decide(&*app.journal, || async {
-        let (mut record, expect) = stored(&app.store).await?;
-        let before = record.view();
-        apply(&mut record)?;
-        let change = others()?.put(RecordKey::site_settings(), expect, &record)?;
-        let site = record.view();
-        Ok((Changed { settings: differences(&before, &site), site }, Some(change)))
-    })
-    .await
+    decide(&*app.journal, || rewritten(app, &apply, others.clone())).await
+}
+
+async fn rewritten(
+    app: &Library,
+    apply: impl Fn(&mut SettingsRecord) -> Result<(), ApiError>,
+    others: Change,
+) -> Result<(Changed, Option<Change>), ApiError> {
+    let (mut record, expect) = stored(&app.store).await?;
+    let before = record.view();
+    apply(&mut record)?;
+    let change = others.put(RecordKey::site_settings(), expect, &record)?;
+    let site = record.view();
+    Ok((Changed { settings: differences(&before, &site), site }, Some(change)))
 }
 
 async fn stored(store: &Store) -> Result<(SettingsRecord, Expect), StoreError> {
-    Ok(match store.get(&RecordKey::site_settings()).await? {
+    Ok(match store.get_often(&RecordKey::site_settings()).await? {
         Some(stored) => (stored.value, Expect::At(stored.revision)),
         None => (SettingsRecord::new(), Expect::Absent),
     })
@@ -89,6 +101,10 @@ fn differences(before: &Site, after: &Site) -> Vec<&'static str> {
         ("legal_url", before.legal_url != after.legal_url),
         ("default_visibility", before.default_visibility != after.default_visibility),
         ("second_factor_roles", before.second_factor_roles != after.second_factor_roles),
+        ("description", before.description != after.description),
+        ("allow_channels", before.allow_channels != after.allow_channels),
+        ("allow_indexing", before.allow_indexing != after.allow_indexing),
+        ("show_views", before.show_views != after.show_views),
     ];
     settings.into_iter().filter_map(|(name, differs)| differs.then_some(name)).collect()
 }

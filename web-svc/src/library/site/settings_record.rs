@@ -8,7 +8,7 @@ use triton_api::{
     UnknownFields,
     rest::{
         account::NAME_CHARS_MAX,
-        site::{DEFAULT_NAME, LEGAL_URL_BYTES_MAX, Site, SiteLogo, SitePatch, route},
+        site::{DEFAULT_NAME, DESCRIPTION_CHARS_MAX, LEGAL_URL_BYTES_MAX, Site, SiteLogo, SitePatch, route},
         video::Visibility,
     },
 };
@@ -29,11 +29,13 @@ pub(super) enum InvalidSetting {
          {LEGAL_URL_BYTES_MAX} bytes."
     )]
     LegalUrl,
+    #[error("The description can have at most {DESCRIPTION_CHARS_MAX} characters.")]
+    Description,
 }
 
 /// The stored settings. An import or a newer version can write any value, so the fields have no types, and
 /// [`Self::view`] checks each of them again. A bad value affects only its own setting.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct SettingsRecord {
     /// The version of this shape.
@@ -47,6 +49,17 @@ pub(super) struct SettingsRecord {
     /// `triton_accounts` reads this field, too.
     #[serde(skip_serializing_if = "Value::is_null")]
     second_factor_roles: Value,
+    #[serde(skip_serializing_if = "Value::is_null")]
+    description: Value,
+    /// The text has a record of its own, because every page contains the settings.
+    #[serde(skip_serializing_if = "Value::is_null")]
+    has_about: Value,
+    #[serde(skip_serializing_if = "Value::is_null")]
+    allow_channels: Value,
+    #[serde(skip_serializing_if = "Value::is_null")]
+    allow_indexing: Value,
+    #[serde(skip_serializing_if = "Value::is_null")]
+    show_views: Value,
     #[serde(flatten)]
     rest: UnknownFields,
 }
@@ -79,6 +92,11 @@ impl SettingsRecord {
             legal_url: self.legal_url.as_str().and_then(|text| legal_url(text).ok()),
             default_visibility,
             second_factor_roles: demanded_roles(&self.second_factor_roles),
+            description: self.description.as_str().and_then(|text| description(text).ok()).flatten(),
+            has_about: self.has_about == true,
+            allow_channels: self.allow_channels.is_null() || self.allow_channels == true,
+            allow_indexing: self.allow_indexing.is_null() || self.allow_indexing == true,
+            show_views: self.show_views == true,
         }
     }
 
@@ -98,11 +116,27 @@ impl SettingsRecord {
         if let Some(roles) = &patch.second_factor_roles {
             self.second_factor_roles = json!(demanded_roles(&json!(roles)));
         }
+        if let Some(text) = &patch.description {
+            self.description = text.as_deref().map(description).transpose()?.flatten().into();
+        }
+        if let Some(text) = &patch.about {
+            self.has_about = text.as_deref().is_some_and(|text| !text.trim().is_empty()).into();
+        }
+        for (stored, chosen) in [
+            (&mut self.allow_channels, patch.allow_channels),
+            (&mut self.allow_indexing, patch.allow_indexing),
+            (&mut self.show_views, patch.show_views),
+        ] {
+            if let Some(is_on) = chosen {
+                *stored = is_on.into();
+            }
+        }
         Ok(())
     }
 
     pub(super) fn set_logo(&mut self, logo: Option<&Logo>) {
-        let summary = |logo: &Logo| json!({"version": version_of(logo), "width": logo.width, "height": logo.height});
+        let summary =
+            |logo: &Logo| json!({"version": version_of(&logo.png), "width": logo.width, "height": logo.height});
         self.logo = logo.map(summary).into();
     }
 }
@@ -111,6 +145,17 @@ fn name(text: &str) -> Result<String, InvalidSetting> {
     let is_short_line = text.chars().count() <= NAME_CHARS_MAX && !text.chars().any(char::is_control);
     let name = text.trim();
     (is_short_line && !name.is_empty()).then(|| name.to_owned()).ok_or(InvalidSetting::Name)
+}
+
+/// Returns the text on one line, or `None` if it is empty.
+fn description(text: &str) -> Result<Option<String>, InvalidSetting> {
+    let words =
+        text.split(|letter: char| letter.is_whitespace() || letter.is_control()).filter(|word| !word.is_empty());
+    let line = words.collect::<Vec<_>>().join(" ");
+    if line.chars().count() > DESCRIPTION_CHARS_MAX {
+        return Err(InvalidSetting::Description);
+    }
+    Ok(Some(line).filter(|line| !line.is_empty()))
 }
 
 fn accent(text: &str) -> Result<String, InvalidSetting> {

@@ -3,6 +3,7 @@
 //! A stream is a template: each broadcast copies its title, owner, audience, collection and guest links into a new video.
 //! A later change of the stream leaves that video alone.
 
+pub(crate) mod announcements;
 pub mod keys;
 pub(crate) mod routes;
 
@@ -28,6 +29,7 @@ use crate::library::{
     access::{find_collection, no_collection, require_on_collection},
     collections::{entries, people},
     links::stream_links,
+    videos::details::checked_time,
 };
 
 /// The place to which encoders send.
@@ -48,7 +50,7 @@ pub(crate) async fn create(
     app.membership.require(Feature::Live)?;
     let count = app.store.streams_owned_by(caller.user_id()).await?.len();
     check_limit(count, STREAMS_MAX, false, "streams of yours", "Delete one first.")?;
-    let NewStream { title, visibility, shared_with, collection, live_captions, low_latency } = new;
+    let NewStream { title, visibility, shared_with, collection, live_captions, low_latency, starts_at } = new;
     let patch = StreamPatch {
         title: Some(title),
         visibility,
@@ -56,6 +58,7 @@ pub(crate) async fn create(
         collection: Some(collection),
         live_captions,
         low_latency,
+        starts_at: Some(starts_at),
     };
     let mut stream = StreamRecord::new(StreamId::generate(), caller.user_id(), app.now());
     apply(app, caller, &mut stream, &patch).await?;
@@ -97,7 +100,7 @@ pub(crate) async fn replace_key(
         if let Some(owner) = stream.access.owner
             && app.accounts.user(owner).await?.is_none()
         {
-            (stream.access.owner, stream.has_changed) = (caller.user_id(), true);
+            stream.give_to(caller.user_id());
         }
         let key = keys::replace(&mut stream);
         let change = Change::new().put(RecordKey::stream(id), Expect::At(revision), &stream)?;
@@ -147,6 +150,7 @@ pub(crate) async fn begin_broadcast(
     }
     let change = stream_links::copy_to_new(app, &mut after, video).await?;
     (after.video, after.has_changed) = (Some(video.id), false);
+    after.end_announcement(app.now());
     // A stopped encoder may still be retrying when a broadcast from a browser ends.
     if !is_over_http {
         after.reopen();
@@ -169,7 +173,7 @@ pub(crate) async fn hand_over(app: &Library, caller: &Identity, leaver: UserId, 
     for id in app.store.streams_owned_by(Some(leaver)).await? {
         rewrite(app, id, |stream| {
             if stream.access.owner == Some(leaver) {
-                (stream.access.owner, stream.has_changed) = (Some(heir), true);
+                stream.give_to(Some(heir));
                 keys::replace(stream);
             }
         })
@@ -232,6 +236,9 @@ async fn apply(
         app.membership.require(Feature::LowLatency)?;
     }
     stream.low_latency = patch.low_latency.unwrap_or(stream.low_latency);
+    if let Some(start) = patch.starts_at {
+        stream.starts_at = start.map(|time| checked_time("starts_at", time)).transpose()?;
+    }
     let former = people::existing(app, People::of(&stream.access)).await?;
     let audience = match &patch.shared_with {
         Some(names) => people::look_up(app, names, &stream.access.groups).await?,

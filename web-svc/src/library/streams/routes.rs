@@ -25,6 +25,7 @@ use crate::library::{
         stream_access::{ManagedStream, find_visible},
         visible_video,
     },
+    channels,
     collections::people,
     streams,
 };
@@ -248,6 +249,8 @@ async fn view(
         owner: people::owner_name(app, caller, &stream.access).await?,
         live_captions: stream.live_captions,
         low_latency: stream.low_latency,
+        starts_at: stream.announced_start(app.now()),
+        channel: channels::name_of(app, stream.channel_owner()).await?,
         can_manage,
         url: page_address(app.public_url.as_deref(), headers, &format!("/live/{}", stream.id)),
         rtmp_url: server("rtmp", ports.rtmp),

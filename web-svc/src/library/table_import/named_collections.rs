@@ -73,6 +73,7 @@ impl Import<'_> {
         let mut collection = CollectionRecord::new(CollectionId::generate(), owner, self.app.now());
         title.clone_into(&mut collection.title);
         collection.visibility = video.visibility;
+        collection.in_channel = (owner != self.caller.user_id()).then_some(false);
         collection.access.groups.clone_from(&video.access.groups);
         let change = remember(collection.id)?.create_collection(&collection)?;
         Ok(((collection, true), Some(change)))

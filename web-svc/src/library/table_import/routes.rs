@@ -6,7 +6,7 @@ use axum::{
     response::{IntoResponse as _, Redirect, Response},
     routing::get,
 };
-use http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
+use http::{HeaderMap, HeaderValue, Uri, header};
 use triton_accounts::{AuditDetail, Identity, Unaudited, may_find, may_know_id};
 use triton_api::{
     Page, ProblemType, VideoId,
@@ -17,7 +17,7 @@ use triton_metadata::store::{StoreError, Stored};
 use triton_records::{LinkTarget, RecordKey};
 use utoipa_axum::router::OpenApiRouter;
 
-use crate::library::{Library, site::routes::page::page};
+use crate::library::{Library, site::routes::page::not_found};
 
 pub(crate) fn routes() -> OpenApiRouter<Library> {
     OpenApiRouter::new().routes(routes!(import_rows)).route(route::OLD_ADDRESS, get(old_address))
@@ -73,8 +73,7 @@ async fn old_address(
         let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
         Redirect::temporary(&format!("/v/{id}{query}")).into_response()
     } else {
-        let page = page(State(app), Method::GET, Uri::from_static("/old"), HeaderMap::new()).await;
-        (StatusCode::NOT_FOUND, page).into_response()
+        not_found(&app, "/old", &HeaderMap::new()).await
     };
     response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
     Ok(response)

@@ -188,7 +188,7 @@ impl Round {
         let recipients: HashSet<String> =
             app.store.notice_recipients(window).await?.into_iter().map(|one| one.0).collect();
         let has = |prefix: &str| recipients.iter().any(|recipient| recipient.starts_with(prefix));
-        let (has_audience, has_staff) = (has("c:") || has("g:"), has("m:") || has("v:") || has("admins"));
+        let (has_audience, has_staff) = (has("c:") || has("g:") || has("f:"), has("m:") || has("v:") || has("admins"));
         let wanted = if self == Self::Daily { MailNotices::Daily } else { MailNotices::AtOnce };
         let is_candidate = |&(id, is_viewer): &(UserId, bool)| {
             let is_named = recipients.contains(&Recipient::Person(id).to_string());

@@ -7,18 +7,21 @@ use triton_accounts::{Action, Identity, list_viewer, may, may_borrowed, may_coll
 use triton_api::{
     CollectionId, CommentId, LinkId, UserId, VideoId,
     rest::{
+        channel::ChannelName,
         notice::{NOTICES_MAX, Notice},
         video::VideoState,
     },
 };
 use triton_http::ApiError;
-use triton_metadata::store::{NoticeMark, NoticeReader, NoticeWindow};
-use triton_records::{CollectionRecord, NOTICES_KEPT_FOR, NoticeEntry, NoticeKind, VideoRecord, Within, audience};
+use triton_metadata::store::{NoticeMark, NoticeReader, NoticeWindow, VideoListing};
+use triton_records::{
+    CollectionRecord, EntriesRecord, NOTICES_KEPT_FOR, NoticeEntry, NoticeKind, VideoRecord, Within, audience,
+};
 
 use super::{texts, warnings};
 use crate::{
     base::catalogue::Catalogue,
-    library::{collections::entries, links::hand_ins},
+    library::{channels, collections::entries, links::hand_ins},
     messages::Messages,
     teaching::{comments, statistics::attendance::own_progress},
 };
@@ -55,8 +58,7 @@ pub(crate) async fn within(
     let courses = user.as_ref().map(|user| user.courses.as_slice()).unwrap_or_default();
     let names = [groups, &app.accounts.former_names(groups).await?].concat();
     let viewer = &list_viewer(caller, false);
-    let reader =
-        NoticeReader { id, groups: &names, courses, pinned: &saved.pinned, is_admin: caller.is_admin(), viewer };
+    let reader = NoticeReader { id, groups: &names, courses, saved: &saved, is_admin: caller.is_admin(), viewer };
     let floor = user.as_ref().map_or(window.floor, |user| user.created_at.max(window.floor));
     let found = app.store.notices_for(reader, &NoticeWindow { floor, ..window.clone() }, SUBJECTS_MAX).await?;
     let mut list = List {
@@ -64,6 +66,7 @@ pub(crate) async fn within(
         caller,
         id,
         groups,
+        saved: &saved,
         collections: HashMap::new(),
         notices: Vec::new(),
         seen: HashSet::new(),
@@ -92,6 +95,7 @@ pub(crate) async fn within(
 struct Topic {
     kind: NoticeKind,
     collection: Option<CollectionId>,
+    channel: Option<UserId>,
     /// Set if only notices about the same video belong together.
     video: Option<VideoId>,
     finding: Option<String>,
@@ -103,6 +107,7 @@ struct Topic {
 type Subject = (
     NoticeKind,
     Option<CollectionId>,
+    Option<UserId>,
     Option<VideoId>,
     Option<CommentId>,
     Option<LinkId>,
@@ -115,6 +120,7 @@ struct List<'a> {
     caller: &'a Identity,
     id: UserId,
     groups: &'a [String],
+    saved: &'a EntriesRecord,
     /// `None` for those that the caller may not watch.
     collections: HashMap<CollectionId, Option<CollectionRecord>>,
     notices: Vec<(Topic, Notice)>,
@@ -128,6 +134,7 @@ impl List<'_> {
         if !self.seen.insert((
             entry.kind,
             entry.collection,
+            entry.channel,
             video,
             entry.comment,
             entry.assignment,
@@ -142,6 +149,7 @@ impl List<'_> {
         let topic = Topic {
             kind,
             collection: entry.collection,
+            channel: entry.channel,
             video: video.filter(|_| is_of_one_video),
             finding: entry.finding.clone(),
             day: TimeZone::UTC.to_datetime(entry.at).date(),
@@ -207,6 +215,11 @@ impl List<'_> {
         if notice.deadline.take().is_some_and(|start| Some(start) != video.available_from.max(of_loan)) {
             return Ok(None);
         }
+        if let Some(owner) = entry.channel {
+            let kind = if video.is_on_air() { entry.kind } else { NoticeKind::NewVideo };
+            notice.channel = self.channel_with(&video, owner).await?;
+            return Ok(notice.channel.is_some().then_some((kind, notice)));
+        }
         let kind = match entry.kind {
             NoticeKind::Broadcast if !video.is_on_air() && collection.is_some() => NoticeKind::NewVideo,
             NoticeKind::Broadcast if !video.is_on_air() => NoticeKind::Shared,
@@ -215,6 +228,25 @@ impl List<'_> {
         notice.by =
             video.hand_in.as_ref().filter(|_| kind == NoticeKind::HandIn).and_then(|hand_in| hand_in.from.clone());
         Ok(self.holds_for_video(kind, &video, collection.as_ref()).await?.then_some((kind, notice)))
+    }
+
+    /// The channel, if the caller finds the video in it. Followers of the video's home have the notice of that.
+    async fn channel_with(&self, video: &VideoRecord, owner: UserId) -> Result<Option<ChannelName>, ApiError> {
+        let is_announced_at_home = video.collection.is_some_and(|home| self.saved.pinned.contains(&home));
+        if is_announced_at_home || owner == self.id || video.is_withheld(self.app.now()) {
+            return Ok(None);
+        }
+        let listing = VideoListing {
+            viewer: list_viewer(self.caller, false),
+            among: Some(vec![video.id]),
+            channel: Some(owner),
+            limit: 1,
+            ..VideoListing::default()
+        };
+        let is_found = !self.app.store.videos(&listing).await?.is_empty();
+        let channel = channels::of_owner(self.app, is_found.then_some(owner)).await?;
+        let followed = channel.filter(|channel| self.saved.follows.iter().any(|follow| follow.is_of(channel)));
+        Ok(followed.map(|channel| channel.view()))
     }
 
     /// The notices of an assignment last while the caller can hand in, and has not done so.

@@ -1,7 +1,7 @@
 //! The sentence and the page of each notice. The bell, mails and `tritonctl` all show these.
 
 use jiff::Timestamp;
-use triton_api::rest::notice::Notice;
+use triton_api::rest::{channel::ChannelName, notice::Notice};
 use triton_records::{CollectionRecord, NoticeEntry, NoticeKind};
 
 use crate::base::catalogue::Catalogue;
@@ -19,6 +19,7 @@ pub(super) fn blank(entry: &NoticeEntry, collection: Option<&CollectionRecord>) 
         video_title: None,
         collection_id: collection.map(|collection| collection.id),
         collection_title: collection.map(|collection| collection.title.clone()),
+        channel: None,
         comment_id: entry.comment,
         excerpt: None,
         by: None,
@@ -40,7 +41,7 @@ pub(super) fn path(kind: NoticeKind, notice: &Notice) -> String {
         (_, Some(collection)) => format!("/c/{collection}"),
         _ if kind == NoticeKind::Warning => "/machines".to_owned(),
         _ if kind == NoticeKind::Failed => "/studio".to_owned(),
-        _ => "/videos".to_owned(),
+        _ => notice.channel.as_ref().map_or_else(|| "/videos".to_owned(), ChannelName::page_path),
     }
 }
 
@@ -65,9 +66,11 @@ pub(super) fn sentence(kind: NoticeKind, notice: &Notice, catalogue: &Catalogue,
     };
     let by = notice.by.clone().unwrap_or_else(|| catalogue.text("notice-somebody", &[]));
     let finding = notice.finding.as_ref().map(|finding| finding.text.as_str());
+    // The texts for a new video fit both kinds of sources.
+    let source = notice.collection_title.as_ref().or(notice.channel.as_ref().map(|channel| &channel.name));
     let placeholders = [
         ("video", notice.video_title.as_deref().unwrap_or_default().into()),
-        ("collection", notice.collection_title.as_deref().unwrap_or_default().into()),
+        ("collection", source.map_or("", String::as_str).into()),
         ("by", by.into()),
         ("assignment", notice.assignment.as_deref().unwrap_or_default().into()),
         ("count", notice.count.into()),

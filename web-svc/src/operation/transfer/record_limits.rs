@@ -8,6 +8,7 @@ use triton_accounts::records::UserRecord;
 use triton_api::{
     Generation, RecordKind, VideoId,
     rest::{
+        channel::FOLLOWED_MAX,
         collection::{COLLECTION_VIDEOS_MAX, PINS_MAX},
         comment::{COMMENT_CHARS_MAX, MOMENT_MS_MAX},
         hand_in::{HAND_IN_LINKS_MAX, INSTRUCTIONS_CHARS_MAX},
@@ -21,13 +22,14 @@ use triton_api::{
 use triton_media::{EarlyPiece, Plan};
 use triton_metadata::store::{Store, StoreError};
 use triton_records::{
-    BroadcastRecord, CollectionRecord, CommentRecord, Deflated, EntriesRecord, InstructionsRecord, JobRecord,
-    RENDITIONS_MAX, RecordKey, RenditionsRecord, StreamRecord, TrackRecord, TrashRecord, UploadRecord, VideoRecord,
+    BroadcastRecord, ChannelRecord, CollectionRecord, CommentRecord, Deflated, EntriesRecord, InstructionsRecord,
+    JobRecord, RENDITIONS_MAX, RecordKey, RenditionsRecord, StreamRecord, TrackRecord, TrashRecord, UploadRecord,
+    VideoRecord,
 };
 
 use crate::{
     base::events::subscriptions::WebhooksRecord,
-    library::collections::deletion_day,
+    library::{collections::deletion_day, site::front_page::FrontPageRecord},
     teaching::statistics::{Counters, attendance::AttendanceRecord},
 };
 
@@ -65,8 +67,13 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
         }),
         Kind::Entries | Kind::Saved => read(json, |entries: EntriesRecord| {
             at_most(entries.order.len().max(entries.shortcuts.len()), 2 * COLLECTION_VIDEOS_MAX)?;
+            at_most(entries.follows.len(), FOLLOWED_MAX)?;
             at_most(entries.pinned.len(), PINS_MAX)
         }),
+        Kind::Channel => read(json, |channel: ChannelRecord| check_key(key, &RecordKey::channel(channel.owner))),
+        Kind::Site if *key == RecordKey::front_page() => {
+            read(json, |page: FrontPageRecord| page.is_within_limits().then_some(()).ok_or(TOO_LARGE))
+        }
         Kind::User => read(json, |user: UserRecord| {
             check_key(key, &RecordKey::user(user.id))?;
             at_most(user.courses.len(), COURSES_MAX)
@@ -96,6 +103,7 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
         }),
         Kind::Link
         | Kind::UserName
+        | Kind::Handle
         | Kind::Identity
         | Kind::Group
         | Kind::YearEnd

@@ -19,6 +19,7 @@ use triton_records::{CollectionRecord, RecordKey};
 use crate::{
     library::{
         access::{loan_view::shown_id, visible_video},
+        channels,
         videos::watch_positions,
     },
     teaching::{Teaching, comments, statistics::attendance},
@@ -122,6 +123,11 @@ impl Export<'_> {
             Some(id) => unless_newer(visible_video(self.app, &self.person, id).await)?.map(|video| video.title),
             None => collection.map(|collection| collection.title),
         };
+        if let Some(owner) = id_in(&item, "channel") {
+            // A follower knows the channel, but not the account behind it.
+            let Some(channel) = channels::name_of(self.app, Some(owner)).await? else { return Ok(()) };
+            item.insert("channel".to_owned(), channel.handle.into());
+        }
         item.extend(title.map(|title| ("title".to_owned(), title.into())));
         let text = self.files.entry(file).or_default();
         if !text.is_empty() {

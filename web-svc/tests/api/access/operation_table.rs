@@ -27,6 +27,15 @@ pub(super) enum Access {
     Admins,
 }
 
+const FURTHER_TABLES: [fn(&str) -> Option<Access>; 6] = [
+    access_in_library,
+    access_for_platforms,
+    access_to_broadcasts,
+    access_to_channels,
+    access_to_media,
+    access_to_reports,
+];
+
 /// Every operation must be listed here, so that nobody forgets to decide who may use it.
 pub(super) fn access(operation: &str) -> Option<Access> {
     Some(match operation {
@@ -123,11 +132,7 @@ pub(super) fn access(operation: &str) -> Option<Access> {
         | "removeUser" | "deleteSecondFactor" | "showYearEnd" | "previewYearEnd" | "endYear" | "continueYearEnd"
         | "cancelYearEnd" | "countRoles" | "testMail" | "showNextSteps" => Access::Admins,
         "beginSecondFactor" | "confirmSecondFactor" => Access::Oneself,
-        _ => {
-            let others =
-                [access_in_library, access_for_platforms, access_to_broadcasts, access_to_media, access_to_reports];
-            return others.iter().find_map(|of| of(operation));
-        }
+        _ => return FURTHER_TABLES.iter().find_map(|of| of(operation)),
     })
 }
 
@@ -139,6 +144,18 @@ fn access_to_media(operation: &str) -> Option<Access> {
         "checkMediaAccess" => Some(Access::Caches),
         _ => None,
     }
+}
+
+fn access_to_channels(operation: &str) -> Option<Access> {
+    Some(match operation {
+        "listChannels" | "showChannel" | "showChannelPicture" | "showFrontPage" => Access::Everybody,
+        "listRelated" => Access::OfVideo,
+        "followChannel" | "unfollowChannel" => Access::SignedIn,
+        "showOwnChannel" | "saveChannel" | "deleteChannel" | "putChannelPicture" | "deleteChannelPicture" => {
+            Access::Oneself
+        }
+        _ => return None,
+    })
 }
 
 fn access_to_reports(operation: &str) -> Option<Access> {

@@ -77,7 +77,7 @@ async fn every_operation_refuses_callers_without_permission() {
         let target = path.replace("{id}", subject).replace("{language}", "en").replace("{generation}", "1");
         let target = target.replace("{rendition}", "90p").replace("{file}", "en.vtt").replace("{node_id}", &uuid());
         let target = target.replace("{link_id}", &id).replace("{token}", &id).replace("{video_id}", &id);
-        let target = target.replace("{platform_id}", &id);
+        let target = target.replace("{platform_id}", &id).replace("{handle}", "clips");
         let target =
             target.replace("{comment_id}", &id).replace("{number}", "0").replace("{collection_id}", &collection);
         let target = if path == "/api/v1/download" { format!("{path}?ids={id}") } else { target };

@@ -50,7 +50,8 @@ async fn audience_sees_a_stream_and_only_its_managers_see_how_to_send() {
     assert!(key.len() == 64 && key.bytes().all(|byte| byte.is_ascii_alphanumeric()));
     assert!(stream["rtmp_url"].as_str().unwrap().starts_with("rtmp://127.0.0.1:") && stream["rtmps_url"].is_null());
     let page = stream["url"].as_str().unwrap().strip_prefix(&web.origin).unwrap();
-    assert!(!web.text(page).await.contains("Assembly"));
+    let (status, html) = anonymous.get(page).await;
+    assert!(status == 404 && !String::from_utf8_lossy(&html).contains("Assembly"));
     for (caller, count) in [(&owner, 1), (&admin, 1), (&creator, 0)] {
         let list = caller.json(STREAMS).await;
         assert!(list["items"].as_array().unwrap().len() == count && list["items"][0]["key"].is_null(), "{list}");

@@ -26,7 +26,8 @@ async fn start() -> (TestApp, Caller) {
 }
 
 fn defaults() -> Value {
-    json!({"name": "TritonTube", "accent": null, "logo": null, "legal_url": null, "default_visibility": null})
+    json!({"name": "TritonTube", "accent": null, "logo": null, "legal_url": null, "default_visibility": null,
+        "has_about": false, "allow_channels": true, "allow_indexing": true, "show_views": false})
 }
 
 fn picture(dir: &Path, name: &str, graph: &str) -> Vec<u8> {
@@ -72,7 +73,8 @@ async fn settings_appear_in_pages_previews_and_the_list_of_changes() {
     let site = put_logo(&admin, picture(dir.path(), "logo.jpg", "color=red:s=64x32"), 200).await;
     let url = site["logo"]["url"].as_str().unwrap();
     let expected = json!({"name": "\"><b>Sea & Sky", "accent": "#ffee00", "legal_url": "https://example.org/a%20b",
-        "logo": {"url": url, "width": 64, "height": 32}, "default_visibility": null});
+        "logo": {"url": url, "width": 64, "height": 32}, "default_visibility": null,
+        "has_about": false, "allow_channels": true, "allow_indexing": true, "show_views": false});
     assert_eq!(anonymous.json(SITE).await, expected);
 
     let name = "&quot;&gt;&lt;b&gt;Sea &amp; Sky";

@@ -28,10 +28,11 @@ async fn other_machines_are_redirected_except_for_what_they_need_first() {
     };
     // The first requests put the segment into the cache, which answers without the router.
     for path in [&media, &media, &media, "/", "/api/v1/videos?q=a%20b", "//other.example/"] {
+        let status = if path.starts_with("//") { 404 } else { 200 };
         for number in [1, PROXY] {
-            assert_eq!(get(number, &site.web.origin, path).await.status(), 200, "{path}");
+            assert_eq!(get(number, &site.web.origin, path).await.status(), status, "{path}");
         }
-        assert_eq!(get(2, &site.url, path).await.status(), 200, "{path}");
+        assert_eq!(get(2, &site.url, path).await.status(), status, "{path}");
         // People also type the port for HTTPS without its scheme.
         for origin in [&site.web.origin, &site.url.replace("https", "http")] {
             let answer = get(2, origin, path).await;

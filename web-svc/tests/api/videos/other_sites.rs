@@ -94,10 +94,10 @@ async fn assert_preview(web: &Site, id: triton_api::VideoId) {
     assert!(player.contains("application/json+oembed"), "{player}");
 
     edit(Visibility::Private).await;
-    let plain = web.text("/").await;
+    let (_, _, plain) = request("GET", &format!("{}/nonsense", web.origin), &[]).await;
     assert!(plain.contains("<title>TritonTube</title>"), "{plain}");
     for path in [format!("/v/{id}"), "/v/AZqxJ2QkcYuS5T3mVb0aXw".to_owned(), "/v/x".to_owned()] {
-        assert_eq!(web.text(&path).await, plain, "{path}");
+        assert_eq!(request("GET", &format!("{}{path}", web.origin), &[]).await.2, plain, "{path}");
     }
     edit(Visibility::Public).await;
 }

@@ -147,11 +147,18 @@ impl Library {
             .unwrap();
         let picture = backups.dir.path().join("picture.png");
         clips::generate(&picture, &["-f", "lavfi", "-i", "smptebars=s=160x90", "-frames:v", "1"]);
-        for (caller, path) in [(owner, format!("{video}/poster")), (admin, "/api/v1/site/logo".to_owned())] {
+        let channel = Self::add_channel(owner, viewer).await;
+        for (caller, path) in [
+            (owner, format!("{video}/poster")),
+            (owner, format!("{channel}/picture")),
+            (admin, "/api/v1/site/logo".to_owned()),
+        ] {
             let put = caller.request(Method::PUT, &path).header("content-type", "image/png");
             put.body(fs::read(&picture).unwrap()).send().await.unwrap().error_for_status().unwrap();
         }
-        admin.send(Method::PATCH, "/api/v1/site", json!({"name": "Riverside School"}), 200).await;
+        admin
+            .send(Method::PATCH, "/api/v1/site", json!({"name": "Riverside School", "about": "Since 1950."}), 200)
+            .await;
         viewer.send(Method::PUT, &format!("{video}/position"), json!({"position_ms": 500}), 204).await;
         let course = json!({"title": "Biology", "shared_with": {"users": ["viewer"]}});
         let course = owner.send(Method::POST, "/api/v1/collections", course, 201).await["id"].clone();
@@ -163,16 +170,41 @@ impl Library {
         Self { lesson: (id, clip), link: link["url"].as_str().unwrap().rsplit('/').next().unwrap().to_owned() }
     }
 
+    /// Returns the path of a channel with a follower and a former handle.
+    async fn add_channel(owner: &Caller, follower: &Caller) -> String {
+        let path =
+            format!("/api/v1/users/{}/channel", owner.json("/api/v1/session").await["user"]["id"].as_str().unwrap());
+        for handle in ["former", "biology"] {
+            owner.send(Method::PUT, &path, json!({"handle": handle, "name": "Life"}), 200).await;
+        }
+        follower.send(Method::PUT, "/api/v1/channels/biology/follow", Value::Null, 204).await;
+        path
+    }
+
     /// Everything that each person and a guest can see.
     async fn as_seen_at(&self, web: &WebService) -> Vec<Value> {
         let (anonymous, video) = (Caller::anonymous(&web.origin), format!("/api/v1/videos/{}", self.lesson.0));
         let mut seen = vec![anonymous.json("/api/v1/site").await, json!(anonymous.get("/api/v1/site/logo").await.1)];
+        seen.push(anonymous.json("/api/v1/site/front-page").await);
+        seen.push(json!(anonymous.get("/api/v1/channels/biology/picture").await.1));
         for (name, status) in [("owner", 200), ("viewer", 200), ("creator", 404)] {
             let person = anonymous.sign_in(name).await;
+            seen.push(person.json("/api/v1/channels/former").await);
             let shown = person.send(Method::GET, &video, Value::Null, status).await;
             seen.extend(
-                ["title", "visibility", "shared_with", "position_ms", "owner", "collection", "home", "tags"]
-                    .map(|field| shown[field].clone()),
+                [
+                    "title",
+                    "visibility",
+                    "shared_with",
+                    "position_ms",
+                    "owner",
+                    "collection",
+                    "home",
+                    "tags",
+                    "channel",
+                    "published_at",
+                ]
+                .map(|field| shown[field].clone()),
             );
             let collections = person.json("/api/v1/collections").await;
             seen.extend(["id", "video_count", "pinned"].map(|field| collections["items"][0][field].clone()));

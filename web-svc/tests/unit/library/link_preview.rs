@@ -1,14 +1,22 @@
-//! Unit tests of `library::site::routes::link_preview`.
+//! Unit tests of `library::site::public::link_preview`.
 
 use serde_json::json;
+use triton_api::rest::video::Visibility;
 use triton_records::VideoRecord;
-use web_svc::library::site::routes::link_preview::{Subject, page_of};
+use web_svc::library::site::public::{
+    link_preview::page_of,
+    subject::{OpenVideo, Subject},
+};
 
-const PAGE: &str = "<head><!--preview--><title>TritonTube</title><!--/preview--></head><body></body>";
+const PAGE: &str =
+    "<head><!--preview--><title>TritonTube</title><!--/preview--></head><body><!--text--><!--/text--></body>";
 
 fn preview(video: &VideoRecord, origin: &str) -> String {
     let site = serde_json::from_value(json!({"name": "TritonTube"})).unwrap();
-    page_of(PAGE, &site, Some(&Subject::Video(Box::new(video.clone()), video.visibility)), Some(origin)).unwrap()
+    let is_listed = video.visibility == Visibility::Public;
+    let open =
+        OpenVideo { record: video.clone(), is_listed, published_at: video.created_at, channel: None, home: None };
+    page_of(PAGE, &site, Some(&Subject::Video(Box::new(open))), Some(origin)).unwrap()
 }
 
 fn video(visibility: &str, title: &str) -> VideoRecord {
@@ -37,12 +45,16 @@ fn preview_of_a_public_video_has_its_title_and_poster() {
     ] {
         assert!(page.contains(tag), "{tag} in {page}");
     }
-    assert!(page.starts_with("<head><title>") && page.ends_with("</head><body></body>") && !page.contains("noindex"));
+    assert!(
+        page.starts_with("<head><title>")
+            && page.contains("</head><body><h1>Cats &amp; Co</h1>")
+            && !page.contains("noindex")
+    );
     assert!(preview(&video("unlisted", "x"), "http://a").contains("noindex"));
 }
 
 #[test]
 fn titles_are_escaped() {
     let page = preview(&video("public", "\"/><script>alert('1')</script>"), "http://a");
-    assert!(!page.contains("<script") && !page.contains("\"/>"), "{page}");
+    assert!(!page.contains("<script>") && page.matches("</script>").count() == 1, "{page}");
 }

@@ -10,12 +10,13 @@ use utoipa::ToSchema;
 
 pub use self::audience::{Audience, Viewers};
 pub use self::requests::{
-    DeleteQuery, EncodeTime, PosterQuery, PosterTime, ShowQuery, UploadQuery, VideoForm, VideoPatch, VideoQuery,
-    VideoSort,
+    DeleteQuery, EncodeTime, PosterQuery, PosterTime, RelatedQuery, ShowQuery, UploadQuery, VideoForm, VideoPatch,
+    VideoQuery, VideoSort,
 };
 use super::{
     account::GroupName,
     caption::Caption,
+    channel::ChannelName,
     collection::VideoHome,
     editing::{Cuts, VideoFiles},
     file_notice::FileNotice,
@@ -41,6 +42,8 @@ pub mod route {
     pub const ENCODING: &str = "/api/v1/videos/{id}/encoding";
     /// Server-sent events about one video.
     pub const EVENTS: &str = "/api/v1/videos/{id}/events";
+    /// Videos that resemble one.
+    pub const RELATED: &str = "/api/v1/videos/{id}/related";
     /// Choose the preview image.
     pub const CHOSEN_POSTER: &str = "/api/v1/videos/{id}/poster";
     /// The original file, byte for byte, or the cut video.
@@ -288,6 +291,10 @@ pub struct Video {
     #[serde(default)]
     #[schema(required)]
     pub owner: Option<String>,
+    /// The channel of the owner. Null if the owner has none, or if the video is not in it.
+    #[serde(default)]
+    #[schema(required)]
+    pub channel: Option<ChannelName>,
     /// The people and groups with whom a private video is shared. Null if the caller may not manage the video.
     #[serde(default)]
     #[schema(required)]
@@ -301,6 +308,13 @@ pub struct Video {
     pub can_manage: bool,
     /// The time at which the upload began.
     pub created_at: Timestamp,
+    /// The time at which its widest audience could first watch it. This is `created_at`, unless the video was scheduled,
+    /// released or shown to a wider audience later.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub published_at: Option<Timestamp>,
+    /// The number of views. Absent unless the site shows view counts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub views: Option<u64>,
     /// The time at which the video was deleted. It can be restored for 30 days.
     #[serde(default)]
     #[schema(required)]

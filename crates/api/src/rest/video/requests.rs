@@ -78,6 +78,20 @@ pub struct VideoPatch {
     /// Other videos ignore it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub released: Option<bool>,
+    /// False takes the video out of its owner's channel. Only the owner may set it to true. Hand-ins begin outside of the
+    /// channel, and so does a video with a new owner.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub in_channel: Option<bool>,
+}
+
+/// Parameters of the list of related videos.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct RelatedQuery {
+    /// The number of videos, 1 to 100. The default is 24.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[param(minimum = 1, maximum = 100)]
+    pub limit: Option<u32>,
 }
 
 /// Parameters of a single video.
@@ -153,6 +167,10 @@ pub enum VideoSort {
     RecordedOldest,
     /// The largest original first.
     Largest,
+    /// The latest `published_at` first.
+    Published,
+    /// The most watched first. Only for sites that show view counts, and for your own videos.
+    Views,
 }
 
 /// Parameters of the list of videos.
@@ -216,6 +234,12 @@ pub struct VideoQuery {
     /// List only broadcasts that are running.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub live: bool,
+    /// List only the videos of the channel with this handle. The page is empty if there is no such channel.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub channel: Option<String>,
+    /// List only videos of the last 30 days from the channels and the collections that you follow.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub followed: bool,
 }
 
 /// The frame of a video that becomes its preview image.

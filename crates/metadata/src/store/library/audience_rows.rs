@@ -11,7 +11,7 @@ use triton_records::{
 };
 
 use super::json_list;
-use crate::store::{During, StoreError};
+use crate::store::{During, StoreError, discovery::debut_rows};
 
 /// The columns of a video that the list of a collection reads. Both `videos` and `lent_videos` have them.
 pub(super) const ENTRY_COLUMNS: &str = "id, state, title_key, recorded_ms, duration_ms, is_unreleased, downloads_off, hand_in_link, listed_from_ms, listed_until_ms";
@@ -110,9 +110,18 @@ pub(in crate::store) async fn put_collection(
 ) -> Result<(), StoreError> {
     const OPERATION: &str = "listing a collection";
     let CollectionRecord { id, title, visibility, is_archived, available_until, .. } = collection;
-    delete_collection(connection, key).await?;
-    let query = sqlx::query("INSERT OR REPLACE INTO collections (id, title, is_archived) VALUES (?, ?, ?)");
-    query.bind(id.to_string()).bind(title).bind(is_archived).execute(&mut *connection).await.during(OPERATION)?;
+    delete_rows(connection, key).await?;
+    let query = sqlx::query(
+        "INSERT OR REPLACE INTO collections (id, title, is_archived, channel, debut_ms, breadth) VALUES (?, ?, ?, ?, ?, ?)",
+    )
+    .bind(id.to_string())
+    .bind(title)
+    .bind(is_archived)
+    .bind(collection.channel_owner().map(|owner| owner.to_string()))
+    .bind(collection.debut.map_or(0, |debut| debut.at.as_millisecond()))
+    .bind(collection.debut.map_or(0, |debut| debut.breadth as u8));
+    query.execute(&mut *connection).await.during(OPERATION)?;
+    debut_rows::follow_collection(connection, key, Some(collection)).await?;
     let role = if matches!(visibility, Visibility::Unlisted | Visibility::Unknown) { "unlisted" } else { "finder" };
     let names = |are_in_charge: bool| {
         let chosen = audience::of_collection(collection).filter(|one| one.who.is_in_charge() == are_in_charge);
@@ -133,6 +142,11 @@ pub(in crate::store) async fn delete_collection(
     connection: &mut SqliteConnection,
     key: &RecordKey,
 ) -> Result<(), StoreError> {
+    delete_rows(connection, key).await?;
+    debut_rows::follow_collection(connection, key, None).await
+}
+
+async fn delete_rows(connection: &mut SqliteConnection, key: &RecordKey) -> Result<(), StoreError> {
     let query = sqlx::query("DELETE FROM collections WHERE id = ?").bind(key.collection_id().map(|id| id.to_string()));
     query.execute(connection).await.during("unlisting a collection").map(drop)
 }

@@ -36,6 +36,8 @@ pub struct CollectionListing {
     pub with_listed_hand_in_link: bool,
     /// Only archived collections, or only others.
     pub archived: Option<bool>,
+    /// Only the collections in the channel of this person.
+    pub channel: Option<UserId>,
     /// Words that the title contains.
     pub search: String,
     /// The language whose alphabet decides the order.
@@ -120,6 +122,9 @@ impl Store {
         }
         if let Some(archived) = listing.archived {
             query.push(" AND is_archived = ").push_bind(archived);
+        }
+        if let Some(owner) = listing.channel {
+            query.push(" AND channel = ").push_bind(owner.to_string());
         }
         if let Some(time) = listing.due_after {
             query.push(" AND (SELECT unixepoch(r.value ->> '$.due_at') FROM records r");

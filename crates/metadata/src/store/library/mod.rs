@@ -19,6 +19,6 @@ pub(super) fn json_list(values: impl IntoIterator<Item = impl ToString>) -> Stri
 }
 
 /// The ids in the first column.
-fn ids<T: std::str::FromStr>(rows: &[SqliteRow]) -> Vec<T> {
+pub(super) fn ids<T: std::str::FromStr>(rows: &[SqliteRow]) -> Vec<T> {
     rows.iter().filter_map(|row| row.get::<&str, _>(0).parse().ok()).collect()
 }

@@ -86,7 +86,9 @@ impl Store {
         let entry =
             row.map(|row| Arc::new(Record { revision: row.get(0), json: row.get(1), decoded: OnceLock::new() }));
         // Anybody can request other keys that do not exist. Caching them would evict the real ones.
-        if is_hot(key) && (entry.is_some() || matches!(key.kind(), RecordKind::Site | RecordKind::Comment)) {
+        if is_hot(key)
+            && (entry.is_some() || matches!(key.kind(), RecordKind::Site | RecordKind::Comment | RecordKind::Channel))
+        {
             cache.insert(key, entry.clone(), changes);
         }
         Ok(entry)
@@ -135,8 +137,8 @@ impl HotRecords {
 }
 
 fn is_hot(key: &RecordKey) -> bool {
-    use RecordKind::{Collection, Entries, Lti, Session, Site, Token, Video};
-    affects_comments(key) || matches!(key.kind(), Video | Collection | Entries | Session | Token | Site | Lti)
+    use RecordKind::{Channel, Collection, Entries, Lti, Session, Site, Token, Video};
+    affects_comments(key) || matches!(key.kind(), Video | Collection | Entries | Session | Token | Site | Lti | Channel)
 }
 
 fn affects_comments(key: &RecordKey) -> bool {

@@ -1,8 +1,7 @@
-//! The routes for collections, with their entries, loans and feeds.
+//! The routes for collections, with their entries and loans.
 
 pub(crate) mod collection_routes;
 pub(crate) mod entry_routes;
-mod feed;
 mod loan_routes;
 
 use triton_http::routes;
@@ -20,5 +19,4 @@ pub(crate) fn routes() -> OpenApiRouter<Library> {
         .routes(routes!(entry_routes::remove, loan_routes::edit))
         .routes(routes!(loan_routes::end))
         .routes(routes!(loan_routes::copy))
-        .routes(routes!(feed::feed))
 }

@@ -124,6 +124,7 @@ pub(super) async fn open(
     let password = body.and_then(|Json(body)| body.password);
     let OpenedLink { stream, link, broadcast } = stream_links::open(&app, &token).await?;
     check_password(&app, client, &link, password.as_deref()).await?;
+    let starts_at = stream.announced_start(app.now()).filter(|_| link.awaits_broadcast());
     let (title, video) = match broadcast {
         Some((video, copy)) => {
             backlog::hurry(&app, &video);
@@ -132,5 +133,8 @@ pub(super) async fn open(
         None => (stream.title, None),
     };
     let shared_by = link_maker(&app, &link).await?;
-    Ok((Extension(Unaudited), Json(SharedStream { title, shared_by, link_expires_at: link.expires_at, video })))
+    Ok((
+        Extension(Unaudited),
+        Json(SharedStream { title, shared_by, link_expires_at: link.expires_at, starts_at, video }),
+    ))
 }

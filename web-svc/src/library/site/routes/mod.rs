@@ -1,6 +1,7 @@
-//! The routes for the settings of the site, the web page, and the previews that other sites show.
+//! The routes for the settings of the site, the web page, feeds, and the previews that other sites show.
 
-pub mod link_preview;
+mod feed_routes;
+mod front_page_route;
 pub mod oembed;
 pub mod page;
 mod site_routes;
@@ -13,6 +14,8 @@ use crate::library::Library;
 pub(crate) fn routes() -> OpenApiRouter<Library> {
     OpenApiRouter::new()
         .routes(routes!(oembed::oembed))
+        .routes(routes!(feed_routes::feed))
+        .routes(routes!(front_page_route::show))
         .routes(routes!(site_routes::show, site_routes::edit))
         .routes(routes!(site_routes::put_logo, site_routes::delete_logo))
 }

@@ -16,10 +16,18 @@ use triton_media::{poster_size, small_poster};
 use triton_records::{BlobSet, VideoRecord};
 use utoipa::{IntoParams, ToSchema};
 
-use super::link_preview::Subject;
 use crate::{
     base::http::cross_origin,
-    library::{Library, site},
+    library::{
+        Library,
+        site::{
+            self,
+            public::{
+                address::Address,
+                subject::{OpenCollection, OpenVideo},
+            },
+        },
+    },
 };
 
 /// The path of the oEmbed API.
@@ -61,6 +69,12 @@ pub(super) struct Oembed {
     provider_url: String,
     /// The title of the video.
     title: String,
+    /// The name of the channel. Absent if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    author_name: Option<String>,
+    /// The address of the channel's page.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    author_url: Option<String>,
     /// The HTML of the player.
     html: String,
     /// The width of the player in pixels.
@@ -101,14 +115,21 @@ pub(super) async fn oembed(
         return Err(ApiError::new(kind, "Only the format `json` is supported."));
     }
     let absent = || ApiError::not_found("This is not the address of a video that everybody may watch.");
-    let subject = Subject::of(&app, page_path(&query.url).ok_or_else(absent)?).await?;
-    let (embed, thumbnail, published, title) = match subject.ok_or_else(absent)? {
-        Subject::Video(video, _) => {
-            let thumbnail = fitting_poster(&app, &video, &query).await;
-            (format!("/embed/{}", video.id), thumbnail, video.published.clone(), video.title)
+    let (embed, pictured, published, title, channel) = match Address::of(page_path(&query.url).ok_or_else(absent)?) {
+        Address::Video(id) => {
+            let OpenVideo { record, channel, .. } = OpenVideo::find(&app, id).await?.ok_or_else(absent)?;
+            (format!("/embed/{id}"), Some(record.clone()), record.published.clone(), record.title, channel)
         }
-        Subject::Collection(collection) => (format!("/embed/c/{}", collection.id), None, None, collection.title),
-        Subject::Stream(_) => return Err(absent()),
+        Address::Collection(id) => {
+            let OpenCollection { record, channel, cover, .. } =
+                OpenCollection::find(&app, id).await?.ok_or_else(absent)?;
+            (format!("/embed/c/{id}"), cover, None, record.title, channel)
+        }
+        _ => return Err(absent()),
+    };
+    let thumbnail = match &pictured {
+        Some(video) => fitting_poster(&app, video, &query).await,
+        None => None,
     };
     let address = |path: &str| page_address(app.public_url.as_deref(), &headers, path);
     let size = published.map_or(SIZE_DEFAULT, |published| (published.width, published.height));
@@ -122,6 +143,8 @@ pub(super) async fn oembed(
         provider_url: address("/"),
         html: player(&address(&format!("{embed}{parameters}")), &title, width, height),
         title,
+        author_url: channel.as_ref().map(|channel| address(&channel.page_path())),
+        author_name: channel.map(|channel| channel.name),
         width,
         height,
         thumbnail_url: poster.map(|path| address(&path)),

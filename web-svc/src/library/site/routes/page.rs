@@ -7,7 +7,7 @@ use axum::{
     response::{Html, IntoResponse, Redirect, Response},
 };
 use base64::{Engine as _, engine::general_purpose::STANDARD};
-use http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
+use http::{HeaderMap, HeaderValue, Method, StatusCode, header, request::Parts};
 use percent_encoding::percent_decode_str;
 use rust_embed::EmbeddedFile;
 use triton_api::{
@@ -17,10 +17,16 @@ use triton_api::{
 use triton_http::{ApiError, public_url::own_origin};
 use triton_metadata::store::StoreError;
 
-use super::link_preview;
+use super::feed_routes;
 use crate::{
     base::http::immutable_content::IMMUTABLE,
-    library::{Library, site},
+    library::{
+        Library,
+        site::{
+            self,
+            public::{address::Address, link_preview, subject::Subject},
+        },
+    },
 };
 
 const NOT_BUILT: &str = "This build does not contain the web page. Run `scripts/ui.sh`, then build web-svc again.\n";
@@ -28,10 +34,11 @@ const NOT_BUILT: &str = "This build does not contain the web page. Run `scripts/
 /// A copy of the only inline script of index.html.
 const INLINE_SCRIPT: &str = "early-requests.js";
 
-pub(crate) async fn page(State(app): State<Library>, method: Method, uri: Uri, request: HeaderMap) -> Response {
+pub(crate) async fn page(State(app): State<Library>, parts: Parts) -> Response {
+    let Parts { method, uri, headers: request, .. } = &parts;
     let path = uri.path().trim_start_matches('/');
     let of_api = ["api", "media", "docs"].iter().any(|prefix| path.split('/').next() == Some(prefix));
-    if of_api || !matches!(method, Method::GET | Method::HEAD) {
+    if of_api || !matches!(*method, Method::GET | Method::HEAD) {
         return StatusCode::NOT_FOUND.into_response();
     }
     if let Some(clean) = without_punctuation(uri.path()) {
@@ -41,17 +48,17 @@ pub(crate) async fn page(State(app): State<Library>, method: Method, uri: Uri, r
     match site::web_app::file(&app.store, path).await {
         Ok(Some(content)) => {
             let hash = *blake3::hash(content.as_bytes()).as_bytes();
-            return answer(&app, uri.path(), path, Cow::Owned(content.into_bytes()), hash, &request);
+            return answer(&app, uri.path(), path, Cow::Owned(content.into_bytes()), hash, request);
         }
         Ok(None) => {}
         Err(error) => return ApiError::from(error).into_response(),
     }
     match (app.page_files)(path) {
         Some(file) => {
-            let compressed = compressed(&app, path, &request);
+            let compressed = compressed(&app, path, request);
             let is_compressed = compressed.is_some();
             let file = compressed.unwrap_or(file);
-            let mut response = answer(&app, uri.path(), path, file.data, file.metadata.sha256_hash(), &request);
+            let mut response = answer(&app, uri.path(), path, file.data, file.metadata.sha256_hash(), request);
             response.headers_mut().insert(header::VARY, HeaderValue::from_static("accept-encoding"));
             if is_compressed {
                 response.headers_mut().insert(header::CONTENT_ENCODING, HeaderValue::from_static("gzip"));
@@ -60,36 +67,63 @@ pub(crate) async fn page(State(app): State<Library>, method: Method, uri: Uri, r
         }
         // Answer 404 for a missing asset. The HTML page in its place would only be confusing.
         None if path.starts_with("assets/") => StatusCode::NOT_FOUND.into_response(),
-        None => match (app.page_files)("index.html") {
-            Some(index) => {
-                let (content, hash) = match with_tags(&app, path, &index.data, &request).await {
-                    Some(page) => {
-                        let hash = *blake3::hash(page.as_bytes()).as_bytes();
-                        (Cow::Owned(page.into_bytes()), hash)
-                    }
-                    None => (index.data, index.metadata.sha256_hash()),
-                };
-                let mut response = answer(&app, uri.path(), "index.html", content, hash, &request);
-                match frames_of_course(&app, uri.path()).await {
-                    Ok(Some(frames)) => response.headers_mut().extend(policy_for(&app, &frames)),
-                    Ok(None) => {}
-                    Err(error) => return ApiError::from(error).into_response(),
-                }
-                response
-            }
-            None => (StatusCode::SERVICE_UNAVAILABLE, NOT_BUILT).into_response(),
-        },
+        None => {
+            Box::pin(document(&app, path, &parts)).await.unwrap_or_else(|error| ApiError::from(error).into_response())
+        }
     }
+}
+
+/// The page for an unknown address, and for everything that the visitor may not know of. It offers to sign in.
+pub(crate) async fn not_found(app: &Library, path: &str, request: &HeaderMap) -> Response {
+    let Some(page) = html(app, None, request).await else { return not_built() };
+    // Without the request's headers, the answer cannot become a 304, which would keep an earlier status.
+    let mut response = html_answer(app, path, page, &HeaderMap::new());
+    *response.status_mut() = StatusCode::NOT_FOUND;
+    response
+}
+
+/// The answer for a path that is no file of the page's build.
+async fn document(app: &Library, path: &str, parts: &Parts) -> Result<Response, StoreError> {
+    let Parts { uri, headers: request, .. } = parts;
+    if let Some(file) = feed_routes::fixed_file(app, path, request).await? {
+        return Ok(file);
+    }
+    let address = Address::of(path);
+    // Without the subject, the page still works. It then gets the cause from the API.
+    let warn = |error: &StoreError| tracing::warn!(%error, "cannot read the subject of a page");
+    let found = Subject::of(app, &address).await.inspect_err(warn);
+    match &found {
+        Ok(Some(Subject::Channel(channel, _))) if address != Address::Channel(&channel.handle.to_string()) => {
+            // Browsers must not remember this, because the channel can return to its former handle.
+            let headers =
+                [(header::LOCATION, channel.view().page_path()), (header::CACHE_CONTROL, "no-cache".to_owned())];
+            return Ok((StatusCode::MOVED_PERMANENTLY, headers).into_response());
+        }
+        Ok(None) if !address.exists_for(app, parts).await.inspect_err(warn).unwrap_or(true) => {
+            return Ok(not_found(app, uri.path(), request).await);
+        }
+        _ => {}
+    }
+    let Some(page) = html(app, found.ok().flatten().as_ref(), request).await else { return Ok(not_built()) };
+    let mut response = html_answer(app, uri.path(), page, request);
+    if let Some(frames) = frames_of_course(app, uri.path()).await? {
+        response.headers_mut().extend(policy_for(app, &frames));
+    }
+    Ok(response)
+}
+
+fn html_answer(app: &Library, path: &str, page: String, request: &HeaderMap) -> Response {
+    let hash = *blake3::hash(page.as_bytes()).as_bytes();
+    answer(app, path, "index.html", Cow::Owned(page.into_bytes()), hash, request)
+}
+
+fn not_built() -> Response {
+    (StatusCode::SERVICE_UNAVAILABLE, NOT_BUILT).into_response()
 }
 
 /// The page for a step of a launch. It contains secrets, so other sites may not read it, and only `frames` may show it.
 pub(crate) async fn with_step(app: &Library, step: &LtiStep, frames: &[String], request: &HeaderMap) -> Response {
-    let Some(index) = (app.page_files)("index.html") else {
-        return (StatusCode::SERVICE_UNAVAILABLE, NOT_BUILT).into_response();
-    };
-    let page = with_tags(app, "", &index.data, request)
-        .await
-        .unwrap_or_else(|| String::from_utf8_lossy(&index.data).into_owned());
+    let Some(page) = html(app, None, request).await else { return not_built() };
     let step = serde_json::json!(step).to_string();
     let tag = format!(r#"<meta name="lti-step" content="{}"></head>"#, quick_xml::escape::escape(step.as_str()));
     let headers = [(header::X_CONTENT_TYPE_OPTIONS, "nosniff"), (header::REFERRER_POLICY, "same-origin")];
@@ -146,13 +180,15 @@ fn compressed(app: &Library, path: &str, request: &HeaderMap) -> Option<Embedded
     accepts_gzip.then(|| (app.page_files)(&format!("{path}.gz")))?
 }
 
-/// Adds the settings of the site and the tags for link previews to the page. Without them, the page still works.
-async fn with_tags(app: &Library, path: &str, index: &[u8], request: &HeaderMap) -> Option<String> {
-    let warn = |error: &StoreError| tracing::warn!(%error, "cannot add the settings or the link preview to a page");
-    let site = site::read(&app.store).await.inspect_err(warn).ok()?;
-    let subject = link_preview::Subject::of(app, path).await.inspect_err(warn).ok().flatten();
+/// The document, with the settings of the site and the subject. Without them, it still works. `None` if the build has no page.
+async fn html(app: &Library, subject: Option<&Subject>, request: &HeaderMap) -> Option<String> {
+    let index = (app.page_files)("index.html")?;
+    let index = String::from_utf8_lossy(&index.data);
+    let warn = |error: &StoreError| tracing::warn!(%error, "cannot add the settings to a page");
+    let site = site::read(&app.store).await.inspect_err(warn).ok();
     let origin = own_origin(app.public_url.as_deref(), request);
-    link_preview::page_of(std::str::from_utf8(index).ok()?, &site, subject.as_ref(), origin.as_deref())
+    let filled = site.and_then(|site| link_preview::page_of(&index, &site, subject, origin.as_deref()));
+    Some(filled.unwrap_or_else(|| index.into_owned()))
 }
 
 /// Returns true if the page shows nothing but a player at this path. At every other one, it may show its menu, and

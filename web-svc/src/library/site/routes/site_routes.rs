@@ -20,10 +20,7 @@ use triton_http::{
 };
 
 use crate::{
-    base::http::{
-        fair_permits::FairPermits,
-        immutable_content::{Content, ContentMeta, IMMUTABLE, etag},
-    },
+    base::http::fair_permits::FairPermits,
     library::{
         Library,
         site::{self, Changed, logo},
@@ -74,12 +71,7 @@ pub(super) async fn edit(State(app): State<Library>, caller: Identity, request: 
 )]
 pub(super) async fn show_logo(State(app): State<Library>, uri: Uri, request: HeaderMap) -> Result<Response, ApiError> {
     let logo = logo::read(&app.store).await?.ok_or_else(|| ApiError::not_found("The site has no logo of its own."))?;
-    let version = logo::version_of(&logo);
-    let is_versioned = uri.query().and_then(|query| query.strip_prefix("v=")) == Some(&version);
-    let meta =
-        ContentMeta { media_type: "image/png", cache_control: if is_versioned { IMMUTABLE } else { "no-cache" } };
-    let content = Content { etag: &etag(version)?, len_bytes: logo.png.len() as u64, meta };
-    content.answer_from(&logo.png, &request)
+    logo::answer(&logo.png, "image/png", &uri, &request)
 }
 
 /// Replace the logo of the site.

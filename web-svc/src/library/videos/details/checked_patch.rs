@@ -12,6 +12,7 @@ use triton_records::{CollectionRecord, Event, People, Title, VideoRecord, checke
 use crate::library::{
     Library,
     access::{AuthorizedCollection, Manage, Permit},
+    channels,
     collections::{entries, people},
 };
 
@@ -81,6 +82,7 @@ impl CheckedPatch {
         let mut video = before.clone();
         self.set_fields(&mut video, app.now())?;
         require_features(app, before, &video)?;
+        channels::check_choice(caller, self.patch.in_channel, video.access.owner)?;
         let former = people::existing(app, People::of(&before.access)).await?;
         let audience = self.shared_with.clone().unwrap_or_else(|| former.clone());
         let has_new_owner = video.access.owner != before.access.owner;
@@ -111,6 +113,7 @@ impl CheckedPatch {
         }
         video.downloads_off = patch.allow_download.map_or(video.downloads_off, |is_allowed| !is_allowed);
         video.allow_comments = patch.allow_comments.unwrap_or(video.allow_comments);
+        video.in_channel = patch.in_channel.or(video.in_channel);
         video.visibility = patch.visibility.unwrap_or(video.visibility);
         video.collection = patch.collection.unwrap_or(video.collection);
         let home = video.collection;

@@ -17,7 +17,7 @@ use triton_metadata::{
 use triton_records::{People, RecordKey, VideoRecord};
 
 use crate::{
-    base::events::causes,
+    base::events,
     library::{
         Library,
         access::{Authorized, Manage, require_on_collection},
@@ -120,7 +120,7 @@ impl<'a> Edit<'a> {
             change = change.put_video(&app.store, &before, &mut after).await?;
             moved.extend((before.value.collection != after.collection).then_some(after.id));
             noted.extend(changes);
-            notices.extend(causes::of_video(Some(&before.value), &after, caller.user_id(), app.now()));
+            notices.extend(events::notices(app, Some(&before.value), &after, caller.user_id()).await?);
         }
         if let Some(home) = patch.new_home().filter(|_| !moved.is_empty()) {
             let Stored { value: home, revision } = collections::find(app, home.id).await?;

@@ -19,6 +19,7 @@ pub(crate) fn routes() -> OpenApiRouter<Library> {
     OpenApiRouter::new()
         .routes(routes!(video_list::list))
         .routes(routes!(video_list::filters))
+        .routes(routes!(video_list::related))
         .routes(routes!(video_routes::show))
         .routes(routes!(video_routes::edit))
         .routes(routes!(video_routes::restore))

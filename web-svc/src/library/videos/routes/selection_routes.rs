@@ -136,7 +136,7 @@ pub(super) async fn duplicates_of(
     Ok(Json(Page { items: views(&app, &caller, ids).await?, next_cursor: None }))
 }
 
-async fn views(app: &Library, caller: &Identity, ids: Vec<VideoId>) -> Result<Vec<Video>, ApiError> {
+pub(super) async fn views(app: &Library, caller: &Identity, ids: Vec<VideoId>) -> Result<Vec<Video>, ApiError> {
     let mut videos = Vec::with_capacity(ids.len());
     for id in ids {
         if let Some(video) = app.store.video(id).await? {

@@ -3,13 +3,13 @@
 use axum::extract::State;
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use http::{HeaderMap, header};
-use triton_accounts::{Identity, list_viewer};
+use triton_accounts::{Identity, finds, list_viewer};
 use triton_api::{
-    Language, Page, UserId, VideoId,
+    Language, Page, ProblemType, UserId, VideoId,
     local_time::zone_named,
     rest::{
         library::{self, FiltersQuery, VideoFilters},
-        video::{Video, VideoQuery, VideoSort, route},
+        video::{RelatedQuery, Video, VideoQuery, VideoSort, route},
     },
 };
 use triton_http::{
@@ -20,7 +20,12 @@ use triton_metadata::store::{ListViewer, VideoListing, VideoPosition};
 
 use crate::{
     base::http::list_items,
-    library::{Library, access::view},
+    library::{
+        Library,
+        access::{Authorized, Watch, view},
+        channels::{self, following},
+        site,
+    },
 };
 
 /// Entries per page if the request sets no limit.
@@ -43,6 +48,7 @@ const LIMIT_MAX: u32 = 100;
     responses(
         (status = 200, description = "A page of videos.", body = Page<Video>),
         (status = 401, description = "Nobody is signed in, and the request has `mine=true` or `deleted=true`. Or it has `all=true`, and the installation has no administrator yet."),
+        (status = 403, description = "The order is `views`, and the site does not show view counts."),
     )
 )]
 pub(super) async fn list(
@@ -51,31 +57,14 @@ pub(super) async fn list(
     Query(query): Query<VideoQuery>,
     headers: HeaderMap,
 ) -> Result<Json<Page<Video>>, ApiError> {
-    let viewer = viewer_of(&caller, &query)?;
     let limit = page_limit(query.limit)?;
-    let sort = query.sort.unwrap_or_default();
-    let after = query.cursor.as_deref().map(|cursor| position(cursor, sort)).transpose()?;
-    let among = if query.live { Some(running_broadcasts(&app).await?) } else { None };
-    let VideoQuery { q: search, before, deleted, tag, state, visibility, captions, .. } = query;
-    let language = language(&headers);
-    // Ask for one more entry than needed, to find out if there is a next page.
-    let mut listing = VideoListing {
-        search,
-        sort,
-        language,
-        before,
-        recorded_from: query.recorded_from,
-        recorded_before: query.recorded_before,
-        after,
-        limit: limit + 1,
-        viewer,
-        deleted,
-        tag,
-        state,
-        visibility,
-        captions,
-        among,
+    let Some(mut listing) = listing_of(&app, &caller, &query).await? else {
+        return Ok(Json(Page { items: Vec::new(), next_cursor: None }));
     };
+    let sort = listing.sort;
+    listing.language = language(&headers);
+    // Ask for one more entry than needed, to find out if there is a next page.
+    listing.limit = limit + 1;
     if let (None, Some(id)) = (&listing.after, query.after) {
         listing.after = position_of(&app, &listing, id).await?;
         if listing.after.is_none() {
@@ -110,6 +99,72 @@ pub(super) async fn filters(
     let listing = VideoListing { viewer, tag, ..VideoListing::default() };
     let years = app.store.years(&listing, &zone_named(time_zone.as_deref())).await?;
     Ok(Json(VideoFilters { years, tags }))
+}
+
+/// List the videos that resemble one.
+///
+/// They share its collection, its channel, tags or words of its title, and the most similar one comes first. The list has only
+/// videos that you find in lists, and that play now.
+#[utoipa::path(
+    get, path = route::RELATED, tag = "videos", operation_id = "listRelated",
+    params(("id" = VideoId, Path, description = "The id of the video."), RelatedQuery),
+    responses(
+        (status = 200, description = "The videos, on one page.", body = Page<Video>),
+        (status = 404, description = "The video does not exist."),
+    )
+)]
+pub(super) async fn related(
+    State(app): State<Library>,
+    Authorized { video, collections, caller, .. }: Authorized<Watch>,
+    Query(query): Query<RelatedQuery>,
+) -> Result<Json<Page<Video>>, ApiError> {
+    let home = collections.home.filter(|home| finds(&caller, home, app.now())).map(|home| home.id);
+    let channel = channels::of_owner(&app, video.value.channel_owner()).await?.map(|channel| channel.owner);
+    let mut viewer = list_viewer(&caller, matches!(caller, Identity::Operator { .. }));
+    // People get their own private videos, but administrators do not get everybody's.
+    if let ListViewer::Person { own, .. } = &mut viewer {
+        *own = true;
+    }
+    let ids = app.store.related_videos(&video.value, (home, channel), &viewer, page_limit(query.limit)?).await?;
+    Ok(Json(Page { items: super::selection_routes::views(&app, &caller, ids).await?, next_cursor: None }))
+}
+
+/// The filters and the order of a request. `None` if no video can match.
+async fn listing_of(app: &Library, caller: &Identity, query: &VideoQuery) -> Result<Option<VideoListing>, ApiError> {
+    let sort = query.sort.unwrap_or_default();
+    let mut listing = VideoListing {
+        viewer: viewer_of(caller, query)?,
+        search: query.q.clone(),
+        sort,
+        before: query.before,
+        recorded_from: query.recorded_from,
+        recorded_before: query.recorded_before,
+        after: query.cursor.as_deref().map(|cursor| position(cursor, sort)).transpose()?,
+        deleted: query.deleted,
+        tag: query.tag.clone(),
+        state: query.state,
+        visibility: query.visibility,
+        captions: query.captions,
+        ..VideoListing::default()
+    };
+    if sort == VideoSort::Views && !query.mine && !caller.is_admin() && !site::read(&app.store).await?.show_views {
+        return Err(ApiError::new(ProblemType::Forbidden, "This site does not show view counts."));
+    }
+    if query.live {
+        listing.among = Some(running_broadcasts(app).await?);
+    }
+    if query.followed {
+        let followed = following::sources(app, caller).await?;
+        if followed.channels.is_empty() && followed.collections.is_empty() {
+            return Ok(None);
+        }
+        listing.followed = Some(followed);
+    }
+    if let Some(handle) = &query.channel {
+        let Some(channel) = channels::with_handle(app, handle).await? else { return Ok(None) };
+        listing.channel = Some(channel.owner);
+    }
+    Ok(Some(listing))
 }
 
 fn viewer_of(caller: &Identity, query: &VideoQuery) -> Result<ListViewer, ApiError> {

@@ -22,6 +22,7 @@ use crate::{
     base::http::list_items,
     library::{
         access::{AuthorizedCollection, Manage, Own},
+        channels,
         collections::{
             self,
             collection_view::Visit,
@@ -56,6 +57,13 @@ pub(super) async fn list(
 ) -> Result<Json<Page<Collection>>, ApiError> {
     let (limit, language) = (page_limit(query.limit)? as usize, language(&headers));
     let pinned = pins(&app, &caller).await?;
+    let channel = match &query.channel {
+        Some(handle) => match channels::with_handle(&app, handle).await? {
+            Some(channel) => Some(channel.owner),
+            None => return Ok(Json(Page { items: Vec::new(), next_cursor: None })),
+        },
+        None => None,
+    };
     let (ids, next_cursor) = if query.pinned {
         (pinned.clone(), None)
     } else {
@@ -73,6 +81,7 @@ pub(super) async fn list(
                 due_after,
                 with_listed_hand_in_link: query.hand_ins,
                 archived: query.archived,
+                channel,
                 search,
                 language,
                 after,
