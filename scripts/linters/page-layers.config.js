@@ -14,9 +14,9 @@ const FOLDERS = [
   'api',
   'components',
   ...layer('video', 'audience lists cards player slides details status file-sender'),
-  ...layer('library', 'statistics sharing actions search comments captions replace guest live collections assignments'),
+  ...layer('library', 'channels statistics sharing actions search comments captions replace guest live collections assignments'),
   ...layer('site', 'mail second-factor settings entrance lti account people machines notices webhooks help'),
-  ...layer('app', 'watch edit cut collection home studio upload-page record embed shell course start'),
+  ...layer('app', 'watch edit cut collection channel home studio upload-page record embed shell course start'),
 ];
 
 export default defineConfig(

@@ -38,6 +38,9 @@ export async function listVideos(query: VideoQuery, signal?: AbortSignal): Promi
     // Until a cluster has accounts, it lists unlisted and private videos only for operators with its secret.
     const isRefused = error instanceof RequestFailed && error.problem.status === 401;
     if (query.all && isRefused) return listVideos({ ...query, all: false }, signal);
+    // During an upgrade, an older web service may answer, which does not know this order.
+    const isUnknown = error instanceof RequestFailed && error.problem.status === 400;
+    if (query.sort === 'published' && !query.channel && !query.followed && isUnknown) return listVideos({ ...query, sort: undefined }, signal);
     throw error;
   }
 }

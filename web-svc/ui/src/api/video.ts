@@ -36,6 +36,11 @@ export function dateOf(video: Pick<Video, 'recorded_at' | 'created_at'>): string
   return video.recorded_at ?? video.created_at;
 }
 
+/** The time that cards show. In a channel, people ask how new a video is, and not when it was recorded. */
+export function shownDateOf({ recorded_at, published_at, created_at, channel }: Video): string {
+  return (channel ? null : recorded_at) ?? published_at ?? created_at;
+}
+
 /** Returns true if the video is in this collection as a loan. Its `collection` then names its home, or nothing. */
 export function isLentTo({ loan }: Pick<Video, 'loan'>, collection: string): boolean {
   return loan?.collection === collection;
@@ -125,7 +130,8 @@ export function isWaitingHandIn({ hand_in }: Pick<Video, 'hand_in'>): boolean {
 }
 
 /** The name for a video's byline. The owner of a hand-in is the teacher, who did not make it. */
-export function authorOf({ owner, hand_in, is_handed_in }: Video): string | null {
+export function authorOf({ owner, channel, hand_in, is_handed_in }: Video): string | null {
+  if (channel) return channel.name;
   return hand_in || is_handed_in ? null : (owner ?? null);
 }
 

@@ -178,9 +178,22 @@ export function formatAgo(rfc3339: string, now_ms = Date.now(), locale = regiona
   return format.format(-Math.max(1, daysBetween(new Date(then_ms), new Date(now_ms))), 'day');
 }
 
+interface VideoDates {
+  recorded_at?: string | null;
+  published_at?: string | null;
+  created_at: string;
+  channel?: object | null;
+}
+
+/** The clock of the server may be ahead. */
+const CLOCK_TOLERANCE_MS = 60_000;
+
 /** The day of the recording, or else the age of the upload. */
-export function formatVideoDate({ recorded_at, created_at }: { recorded_at?: string | null; created_at: string }, now_ms = Date.now(), locale = regionalLocale()): string {
-  return recorded_at ? formatDay(new Date(recorded_at), new Date(now_ms), locale) : formatAgo(created_at, now_ms, locale);
+export function formatVideoDate(video: VideoDates, now_ms = Date.now(), locale = regionalLocale()): string {
+  if (video.recorded_at && !video.channel) return formatDay(new Date(video.recorded_at), new Date(now_ms), locale);
+  // A scheduled video has no age yet.
+  const { published_at, created_at } = video;
+  return formatAgo(published_at && Date.parse(published_at) <= now_ms + CLOCK_TOLERANCE_MS ? published_at : created_at, now_ms, locale);
 }
 
 /** November 2026. */

@@ -132,7 +132,7 @@ test('three clicks share a collection with a class, whose pupils watch it in a r
     await expect(page.getByText('Who can watch: You and Biology 101')).toBeVisible();
     await owner.picture('collection-share');
     await button(page, 'Done').click();
-    await pick(page, 'More', 'Pin');
+    await pick(page, 'More', 'Follow');
     await expect(page.getByRole('navigation').getByRole('link', { name: 'Last summer' })).toBeVisible();
     await owner.picture('collection');
     await owner.audit('a collection');

@@ -2,7 +2,8 @@
 
 import { test as base, expect } from './support/fixtures.mjs';
 
-const VIDEO_LIST = /\/api\/v1\/videos(\?.*)?$/;
+/** Without the list of followed videos, which stays empty. */
+const VIDEO_LIST = /\/api\/v1\/videos(\?(?!followed).*)?$/;
 const EMPTY_HOME = 'Your videos will appear here';
 
 /** States that a real server passes through too quickly, or that a test cannot wait for. */

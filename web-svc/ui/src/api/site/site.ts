@@ -6,7 +6,9 @@ import type { components } from '../schema';
 
 export type Site = components['schemas']['Site'];
 export type SitePatch = components['schemas']['SitePatch'];
+export type FrontPage = components['schemas']['FrontPage'];
 
+export const SITE_DESCRIPTION_CHARS_MAX = 300;
 export const LEGAL_URL_CHARS_MAX = 2000;
 export const LOGO_BYTES_MAX = 2 * 1024 * 1024;
 
@@ -15,6 +17,10 @@ const LOGO_TIMEOUT_MS = 345_000;
 
 export function getSite(): Promise<Site> {
   return bodyOf(api.GET('/api/v1/site'));
+}
+
+export function getFrontPage(signal?: AbortSignal): Promise<FrontPage> {
+  return bodyOf(api.GET('/api/v1/site/front-page', { signal }));
 }
 
 export function changeSite(body: SitePatch): Promise<Site> {

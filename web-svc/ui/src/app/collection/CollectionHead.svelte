@@ -2,17 +2,18 @@
   import {
     Archive,
     ArchiveRestore,
+    Bell,
+    BellOff,
     CalendarX,
     ChartNoAxesColumn,
     CopyPlus,
     Download,
     Ellipsis,
     Pencil,
-    Pin,
-    PinOff,
     Play,
     Rss,
     Share2,
+    Star,
     StepForward,
     Trash2,
   } from 'lucide';
@@ -27,7 +28,7 @@
   import { launch } from '../../utilities/routing/launch';
   import { loadOrExplain } from '../../utilities/load-code';
   import { navigation } from '../../utilities/routing/navigation.svelte';
-  import { collectionPath, statisticsPath, watchPath } from '../../utilities/routing/route';
+  import { channelPath, collectionPath, statisticsPath, watchPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { toaster } from '../../utilities/toast.svelte';
   import CourseMembers from '../../site/lti/platforms/CourseMembers.svelte';
@@ -36,6 +37,8 @@
   import Description from '../../video/details/Description.svelte';
   import { saveAutoplay } from '../watch/panel/autoplay';
   import CollectionAudience from '../../video/audience/CollectionAudience.svelte';
+  import { feature } from '../../library/channels/featuring';
+  import FollowButton from '../../library/channels/FollowButton.svelte';
   import CollectionForm from '../../library/collections/CollectionForm.svelte';
   import Cover from '../../library/collections/Cover.svelte';
   import DeletionForm from '../../library/collections/ends/DeletionForm.svelte';
@@ -62,6 +65,10 @@
   let ShareCollection: (typeof import('../../library/collections/share/ShareCollection.svelte'))['default'] | null = $state.raw(null);
 
   const { id, is_saved, can_manage } = $derived(collection);
+  const channel = $derived(launch.token ? null : collection.channel);
+  /** The desk has many buttons, and its editors hear of their collection anyway. */
+  const followsFromMenu = $derived(hasDesk(collection));
+  const mayFollow = $derived(!is_saved && !launch.token);
   const first = $derived(page.videos?.items.find((video) => isPlayable(video) && !isWithheldHere(video)));
   /** The desk has other buttons, so it keeps only one for playing. */
   const playsFromMenu = $derived(hasDesk(collection) && page.resume !== null);
@@ -76,7 +83,7 @@
     const isMine = session.open || owner === session.user?.display_name;
     const parts = [`${m.collections_count({ count })}${length}`];
     if (is_saved) parts.push(m.collections_saved_hint());
-    else if (owner && !isMine) parts.push(m.collections_by({ name: owner }));
+    else if (owner && !isMine && !channel) parts.push(m.collections_by({ name: owner }));
     if (collection.due_at && (can_manage || !hasFinished)) parts.push(m.collections_due({ time: formatMoment(collection.due_at) }));
     // The editors read this in the sentence about the audience.
     const end = collection.available_until ?? '';
@@ -85,13 +92,15 @@
   });
 
   const entries: MenuEntry[] = $derived.by(() => {
-    const { pinned, download, feed, can_own } = collection;
+    const { download, feed, can_own } = collection;
     const found: MenuEntry[] = [];
-    const add = (label: string, icon: typeof Pin, onSelect: () => unknown) => found.push({ label, icon, onSelect });
+    const add = (label: string, icon: typeof Play, onSelect: () => unknown) => found.push({ label, icon, onSelect });
     if (first && playsFromMenu) add(m.collections_play_all(), Play, () => playAll(first.id));
-    if (session.user && !is_saved && !launch.token) {
-      add(pinned ? m.collections_unpin() : m.collections_pin(), pinned ? PinOff : Pin, () => orExplain(togglePin));
+    if (mayFollow && followsFromMenu) {
+      const { pinned } = collection;
+      add(pinned ? m.channels_unfollow() : m.channels_follow(), pinned ? BellOff : Bell, () => orExplain(() => follow(!pinned)));
     }
+    if (session.isAdmin && !is_saved && !launch.token) add(m.channels_feature(), Star, () => feature('featured_collections', id));
     if (download && !launch.token) found.push({ label: m.collections_download(), icon: Download, href: download, download: true });
     if (feed) add(m.collections_copy_feed(), Rss, () => copyFeed(feed));
     if (is_saved || !can_manage) return found;
@@ -138,11 +147,9 @@
     navigation.go(watchPath(video, undefined, undefined, id));
   }
 
-  async function togglePin(): Promise<void> {
-    const pinned = !collection.pinned;
+  async function follow(pinned: boolean): Promise<void> {
     await pins.pin(id, pinned);
     page.show({ ...collection, pinned });
-    if (pinned) toaster.show(m.collections_pinned_now({ title }));
   }
 
   async function archive(archived: boolean): Promise<void> {
@@ -158,7 +165,10 @@
   <Cover {collection} />
   <div>
     <h1>{title}</h1>
-    <p class="muted">{facts}</p>
+    <p class="muted">
+      {#if channel}<a href={channelPath(channel.handle)}>{channel.name}</a> ·{/if}
+      {facts}
+    </p>
     {#if can_manage && !is_saved}
       <CollectionAudience {collection} />
       {#if collection.course}<CourseMembers {id} course={collection.course} />{/if}
@@ -182,6 +192,7 @@
         </a>
       {/if}
       {#if hasDesk(collection)}<DeskButtons {collection} {page} />{/if}
+      {#if mayFollow && !followsFromMenu}<FollowButton name={title} isFollowed={collection.pinned} onChange={follow} />{/if}
       <div class="last">
         {#if !is_saved && !launch.token}
           <button class="button" type="button" onclick={() => void orExplain(openSharing)}>

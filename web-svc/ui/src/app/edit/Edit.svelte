@@ -16,6 +16,8 @@
   import { dropPrepared } from '../watch/prepare';
   import { WatchedVideo } from '../../video/details/watched-video.svelte';
   import Captions from '../../library/captions/Captions.svelte';
+  import ChannelSwitch from '../../library/channels/ChannelSwitch.svelte';
+  import { launch } from '../../utilities/routing/launch';
   import EditForm from './EditForm.svelte';
   import Poster from './Poster.svelte';
 
@@ -64,6 +66,7 @@
     </div>
     {#if isPlayable(watched.video)}<Poster video={watched.video} onChoose={(choice, generation) => watched.choosePoster(choice, generation)} />{/if}
     <EditForm {start} latest={watched.video} onDone={leave} />
+    {#if !launch.token}<ChannelSwitch video={watched.video} onChange={(changed) => watched.replace(changed)} />{/if}
     {#if watched.video.files && watched.video.state !== 'uploading' && !watched.video.live}<VideoFile video={watched.video} files={watched.video.files} {watched} />{/if}
     <Captions video={watched.video} {watched} />
     <!-- Owners can hide slides before they are read. -->

@@ -70,6 +70,7 @@
 {/if}
 
 {#if lists?.ready && lists.Steps}<lists.Steps />{/if}
+{#if lists?.ready && lists.frontDoor}<lists.frontDoor.Rows {...lists.frontDoor.lists} />{/if}
 
 {#if !lists?.ready}
   <div aria-busy="true">

@@ -12,7 +12,7 @@
   import { videosPath, type VideoFilters } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
-  import { pageTitle } from '../../components/branding/site.svelte';
+  import { pageTitle, site } from '../../components/branding/site.svelte';
   import { begunPositions } from '../../video/details/resume';
   import NoVideos from './NoVideos.svelte';
   import { VideoList } from '../../video/lists/video-list.svelte';
@@ -94,6 +94,7 @@
       value={sort}
       choices={[
         { label: m.home_sort_newest() },
+        ...(site.current.show_views ? [{ value: 'views' as const, label: m.channels_most_watched() }] : []),
         { value: 'oldest', label: m.home_sort_oldest() },
         { value: 'recorded', label: m.home_sort_recorded() },
         { value: 'recorded-oldest', label: m.home_sort_recorded_oldest() },

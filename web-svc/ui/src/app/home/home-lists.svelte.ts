@@ -15,6 +15,7 @@ import { m } from '../../paraglide/messages';
 import { takeLastWatched } from '../../video/details/resume';
 import { isBegun } from '../../video/details/resume-point';
 import { VideoList } from '../../video/lists/video-list.svelte';
+import { loadFrontDoor, type FrontDoor } from './front-door';
 
 /** In a large school, many lessons are live at once. */
 const LIVE_VIDEOS = 100;
@@ -33,20 +34,23 @@ export class HomeLists {
   begun: SeenVideo[] = $state.raw([]);
   /** The next steps of an administrator. */
   Steps: Component | null = $state.raw(null);
+  frontDoor: FrontDoor | null = $state.raw(null);
   readonly newest: VideoList;
   readonly #isSignedIn: boolean;
   #isLiveKnown: boolean = $state(false);
   #isBegunKnown: boolean = $state(false);
   #areStepsKnown: boolean = $state(false);
+  #isFrontDoorKnown: boolean = $state(false);
 
   constructor(isSignedIn: boolean) {
     this.#isSignedIn = isSignedIn;
-    this.newest = new VideoList({ all: isSignedIn }, NEW_VIDEOS);
+    this.newest = new VideoList({ all: isSignedIn, sort: 'published' }, NEW_VIDEOS);
   }
 
   /** True when all lists are there. They appear together, so that nothing moves. */
   get ready(): boolean {
-    return this.#isLiveKnown && this.#isBegunKnown && this.#areStepsKnown && (this.newest.items.length > 0 || !this.newest.loading);
+    const areRowsKnown = this.#isLiveKnown && this.#isBegunKnown && this.#areStepsKnown && this.#isFrontDoorKnown;
+    return areRowsKnown && (this.newest.items.length > 0 || !this.newest.loading);
   }
 
   /** Call the answer when the page goes. */
@@ -56,6 +60,7 @@ export class HomeLists {
     void this.#loadLive();
     void this.#loadBegun();
     void this.#loadSteps();
+    void this.#loadFrontDoor();
     return this.newest.open();
   }
 
@@ -98,6 +103,15 @@ export class HomeLists {
       else holdStill(() => (this.begun = fresh.items));
     }
     this.#isBegunKnown = true;
+  }
+
+  async #loadFrontDoor(): Promise<void> {
+    const timer = setTimeout(() => (this.#isFrontDoorKnown = true), ROW_WAIT_MS);
+    const fresh = await loadFrontDoor(this.#isSignedIn);
+    clearTimeout(timer);
+    if (this.#isFrontDoorKnown) holdStill(() => (this.frontDoor = fresh));
+    else this.frontDoor = fresh;
+    this.#isFrontDoorKnown = true;
   }
 
   async #loadSteps(): Promise<void> {

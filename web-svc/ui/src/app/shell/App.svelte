@@ -34,7 +34,7 @@
   const { Frame = Shell, pages = PAGES }: Props = $props();
 
   /** Pages from which people open videos. */
-  const LISTS: Route['page'][] = ['home', 'videos', 'search', 'history', 'collection', 'saved'];
+  const LISTS: Route['page'][] = ['home', 'videos', 'search', 'history', 'collection', 'channel', 'saved'];
 
   /** Pages that stay in full screen when the next video changes their address. */
   const PLAYS_ON: Route['page'][] = ['watch', 'guest-collection'];

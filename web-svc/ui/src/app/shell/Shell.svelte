@@ -54,6 +54,7 @@
         {/await}
       {/if}
       {@render children()}
+      {#if site.current.legal_url}<footer class="on-phones"><LegalLink /></footer>{/if}
     </main>
     <TabBar />
   </div>
@@ -63,5 +64,17 @@
 <style>
   main:focus {
     outline: none;
+  }
+
+  /* Wider screens have the link in the sidebar. */
+  .on-phones {
+    margin-top: var(--space-6);
+    text-align: center;
+  }
+
+  @media (min-width: 40rem) {
+    .on-phones {
+      display: none;
+    }
   }
 </style>

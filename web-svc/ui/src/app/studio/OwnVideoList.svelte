@@ -1,5 +1,6 @@
 <script lang="ts">
   import {
+    AtSign,
     Captions,
     ChevronDown,
     ChevronUp,
@@ -21,6 +22,7 @@
   import { videoEntries } from '../../library/actions/video-actions';
   import { reportLoan, reportShortcut } from '../../library/actions/collect-video';
   import MoveToCollection from '../../library/actions/MoveToCollection.svelte';
+  import { ownChannel } from '../../library/channels/own-channel.svelte';
   import Dialog from '../../components/Dialog.svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
@@ -82,6 +84,7 @@
     { label: m.studio_collection(), icon: FolderInput, run: () => open('collection', selected) },
     { label: m.studio_tags(), icon: Tags, run: () => open('tags', selected) },
     ...(session.hasAccount ? [{ label: m.studio_owner(), icon: UserRoundPen, run: () => open('owner', selected) }] : []),
+    ...(ownChannel.isOpen ? [channelAction()] : []),
     ...(selected.some(({ state }) => state === 'failed')
       ? [{ label: m.shell_try_again(), icon: RotateCw, run: () => void changes.retry(selected) }]
       : []),
@@ -91,6 +94,8 @@
     { label: m.watch_download(), icon: Download, run: () => download(selected) },
     { label: m.home_delete(), icon: Trash2, run: () => void changes.delete(selected) },
   ]);
+
+  $effect(() => ownChannel.loadQuietly());
 
   $effect(() => {
     const shown = list;
@@ -108,6 +113,13 @@
       () => undefined,
     );
   });
+
+  function channelAction(): SelectionAction {
+    if (selected.every(({ channel }) => channel)) {
+      return { label: m.channels_take_out(), icon: AtSign, run: () => void changes.setChannel(selected, false) };
+    }
+    return { label: m.channels_add(), icon: AtSign, run: () => void changes.setChannel(selected, true) };
+  }
 
   function createList(): VideoList {
     const created = new VideoList(studioQuery(filters), PAGE_VIDEOS);

@@ -6,6 +6,7 @@ import { changeVideos, SELECTION_MAX } from '../../api/library/collections';
 import { explain, RequestFailed } from '../../api/problem';
 import { canTranscribe, startTranscription } from '../../api/captions/transcription';
 import { isTranscribing, type SharedWith, type Video, type VideoPatch } from '../../api/video';
+import { intoChannel } from '../../library/channels/own-channel.svelte';
 import type { VideoList } from '../../video/lists/video-list.svelte';
 import { session } from '../../api/session.svelte';
 import { toaster } from '../../utilities/toast.svelte';
@@ -99,6 +100,16 @@ export class VideoChanges {
       await this.save(videos, () => ({ owner: session.user?.name }));
     };
     toaster.show(m.studio_given({ count: videos.length, name: label }), session.isAdmin ? undo : null);
+  }
+
+  async setChannel(videos: Video[], isInChannel: boolean): Promise<void> {
+    try {
+      await this.save(videos, isInChannel ? intoChannel : () => ({ in_channel: false }));
+      toaster.show(isInChannel ? m.channels_added({ count: videos.length }) : m.channels_taken_out({ count: videos.length }));
+    } catch (error) {
+      const { what, why } = explain(error);
+      toaster.show(why ?? what);
+    }
   }
 
   /** Leaves out unfinished uploads, which could not be restored. */

@@ -25,6 +25,7 @@
   import { destinations, loadDestination } from './collect/destinations.svelte';
   import DropZone from './DropZone.svelte';
   import { CAPTION_TYPES, VIDEO_TYPES } from '../../video/file-sender/dropped-files';
+  import { publishLater } from './publish-later.svelte';
   import UploadDetails from './UploadDetails.svelte';
   import type { UploadItem } from './upload-item.svelte';
   import { uploadQueue as queue } from './upload-queue.svelte';
@@ -177,6 +178,7 @@
       <div>
         {@render destination(collection, false)}
         <LeftOut {collection} />
+        {@render publishSwitch()}
         <DropZone isLarge {collection} onBrowse={() => browse()} />
       </div>
     {:else}
@@ -224,6 +226,7 @@
         {#if items.length > rowsMax}
           <button class="button" type="button" onclick={() => (rowsMax += ROWS_STEP)}>{m.desk_show_more({ count: items.length - rowsMax })}</button>
         {/if}
+        {@render publishSwitch()}
         <DropZone bind:this={dropZone} {collection} onBrowse={() => browse()} />
       </section>
       {#if isWide && edited.length > 0}
@@ -263,6 +266,12 @@
   {#if home}<Destination collection={home} {hasUploads} />{/if}
 {/snippet}
 
+{#snippet publishSwitch()}
+  {#if !launch.token}
+    <label class="check-row publish-later"><input class="switch" type="checkbox" role="switch" bind:checked={publishLater.isOn} />{m.upload_publish_later()}</label>
+  {/if}
+{/snippet}
+
 {#snippet saved()}
   <span class="saved" role="status">
     {#if edited.every((item) => !item.id || item.draft.isSaved)}<Icon icon={Check} small />{m.upload_saved()}{:else}{m.upload_saving()}{/if}
@@ -298,6 +307,10 @@
     max-height: calc(100dvh - var(--topbar) - var(--space-6) - var(--space-4));
     overflow-y: auto;
     scrollbar-width: thin;
+  }
+
+  .publish-later {
+    margin-bottom: var(--space-3);
   }
 
   .details-head {

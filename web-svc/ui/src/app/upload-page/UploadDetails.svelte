@@ -10,6 +10,8 @@
   import { OTHER_DEVICES_GUIDE, whoCanOpen } from '../../library/sharing/share-video';
   import FileNotices from '../../video/status/FileNotices.svelte';
   import { homeOf, sharedOf } from './collect/destinations.svelte';
+  import TagsField from '../../components/fields/TagsField.svelte';
+  import PublishStep from './PublishStep.svelte';
   import type { UploadItem } from './upload-item.svelte';
   import type { Details } from './video-draft.svelte';
 
@@ -74,6 +76,8 @@
       oninput={(event) => change({ description: event.currentTarget.value })}
     ></textarea>
   </label>
+  {#if single}<TagsField tags={single.draft.details.tags} onChange={(tags) => change({ tags })} />{/if}
+  <PublishStep {items} />
   <!-- The list has its own button for the link, so the link may be below the edge of small windows. -->
   {#if single && !launch.token}
     <div>

@@ -82,6 +82,7 @@
     if (received.state === 'failed') {
       return { text: [m.upload_failed(), explainFailure(received)].filter(Boolean).join(' '), tone: 'danger', icon: CircleAlert };
     }
+    if (item.awaitsPublishing && isPlayable(received)) return { text: m.upload_unpublished() };
     if (received.state === 'ready') return { text: isTranscribing(received) ? m.upload_ready_captions() : m.upload_ready(), tone: 'good', icon: CircleCheck };
     const left_ms = readyIn_ms(received) ?? item.processing_ms;
     if (received.state === 'queued' && left_ms !== null) return { text: m.watch_ready_in({ time: formatAbout(left_ms) }) };

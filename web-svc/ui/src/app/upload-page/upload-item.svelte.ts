@@ -9,6 +9,7 @@ import { findDuplicate, sendCaptions } from './after-upload';
 import { addSample, rateOf, type Sample } from '../../video/file-sender/transfer';
 import { forgetUpload, hashStart, hasOtherDate, isSameFile, rememberUpload, type UnfinishedUpload } from '../../video/file-sender/unfinished-uploads';
 import { createUpload, explainUpload, sendFile, type Transfer } from '../../video/file-sender/upload-request';
+import { publishLater } from './publish-later.svelte';
 import { VideoDraft } from './video-draft.svelte';
 import { oneAtATime } from '../../utilities/one-at-a-time';
 import type { Folder } from './collect/folder';
@@ -138,6 +139,11 @@ export class UploadItem {
   /** True while the upload needs this tab. */
   get isUnfinished(): boolean {
     return this.stage === 'waiting' || this.stage === 'sending' || this.stage === 'paused';
+  }
+
+  /** Returns true if the file has arrived, and its audience cannot watch it until its maker publishes it. */
+  get awaitsPublishing(): boolean {
+    return !this.wasThere && this.video?.state !== 'failed' && this.video?.audience?.withheld === 'draft';
   }
 
   get isOffline(): boolean {
@@ -298,7 +304,8 @@ export class UploadItem {
     this.#startHash = await hashStart(file);
     const { title, visibility } = this.draft.details;
     const details = { title: title.trim() || titleFromFileName(this.name), visibility };
-    const { id, unused_max_ms } = await untilAnswered(() => createUpload(file, { ...details, collection: this.collection ?? '' }), this);
+    const target = { collection: this.collection ?? '', released: publishLater.isOn ? 'false' : '' };
+    const { id, unused_max_ms } = await untilAnswered(() => createUpload(file, { ...details, ...target }), this);
     const { name, size_bytes } = this;
     rememberUpload({ id, name, size_bytes, start_hash: this.#startHash, person: session.user?.id ?? null });
     this.id = id;

@@ -1,9 +1,9 @@
-/** Title, description and audience of a video while somebody writes them. Saves them without a button. */
+/** Title, description, tags and audience of a video while somebody writes them. Saves them without a button. */
 
 import { audienceOf, type AudienceChoice } from '../../api/library/audiences';
 import { changeVideo } from '../../api/client';
 import { explain, noAnswer, statusOf, type Explanation } from '../../api/problem';
-import type { Video, VideoPatch, Visibility } from '../../api/video';
+import { tagsOf, type Video, type VideoPatch, type Visibility } from '../../api/video';
 import { launch } from '../../utilities/routing/launch';
 import { session } from '../../api/session.svelte';
 import { readChoice, saveChoice } from '../../utilities/storage';
@@ -16,9 +16,10 @@ import { oneAtATime } from '../../utilities/one-at-a-time';
 export interface Details extends AudienceChoice {
   title: string;
   description: string;
+  tags: string[];
 }
 
-const EMPTY: Details = { title: '', description: '', visibility: 'private', shared_with: { users: [], groups: [] } };
+const EMPTY: Details = { title: '', description: '', tags: [], visibility: 'private', shared_with: { users: [], groups: [] } };
 
 const PAUSE_MS = 600;
 const RETRY_MS = 3_000;
@@ -72,7 +73,7 @@ export class VideoDraft {
   /** Continues with the details of a video that the server has already. */
   load(video: Video): void {
     this.#id = video.id;
-    this.#saved = { title: video.title, description: video.description, ...audienceOf(video) };
+    this.#saved = { title: video.title, description: video.description, tags: tagsOf(video), ...audienceOf(video) };
     const unsent = unsentDetails(video);
     this.details = { ...this.#saved, ...(unsent?.isOutdated ? {} : unsent?.texts), ...this.edits };
     void this.save();
@@ -98,7 +99,7 @@ export class VideoDraft {
   /** The video is gone. Its details stay, for another try. */
   detach(): void {
     this.#id = null;
-    this.#saved = { ...this.#saved, description: '', shared_with: EMPTY.shared_with };
+    this.#saved = { ...this.#saved, description: '', tags: EMPTY.tags, shared_with: EMPTY.shared_with };
   }
 
   /** Unlike `change`, it neither saves nor decides the audience of later uploads. */
@@ -160,6 +161,7 @@ export class VideoDraft {
     const title = now.title.trim();
     if (title && title !== saved.title.trim()) changes.title = title;
     if (now.description.trim() !== saved.description.trim()) changes.description = now.description.trim();
+    if (now.tags.join('\n') !== saved.tags.join('\n')) changes.tags = now.tags;
     if (now.visibility !== saved.visibility) changes.visibility = now.visibility;
     if (now.shared_with !== saved.shared_with) changes.shared_with = now.shared_with;
     return changes;

@@ -1,15 +1,16 @@
 <script lang="ts">
-  import { Bookmark, BookmarkCheck, Captions, ChartNoAxesColumn, Clock, Download, Ellipsis, Info, Link, Pencil, Replace, Scissors, Share2, Trash2 } from 'lucide';
+  import { Bookmark, BookmarkCheck, Captions, ChartNoAxesColumn, Clock, Download, Ellipsis, Info, Link, Pencil, Replace, Scissors, Share2, Star, Trash2 } from 'lucide';
   import { AUDIENCES } from '../../api/library/audiences';
   import { restoreVideo } from '../../api/client';
-  import { attendanceOf, authorOf, canBeCut, dateOf, isAhead, isGrowing, noticesOf, pendingEdit, tagsOf, type Video } from '../../api/video';
+  import { attendanceOf, authorOf, canBeCut, isAhead, isGrowing, noticesOf, pendingEdit, shownDateOf, tagsOf, type Video } from '../../api/video';
   import { collectEntry, loadCollecting } from '../../library/actions/video-actions';
+  import ChannelLine from '../../library/channels/ChannelLine.svelte';
   import Clamp from '../../components/Clamp.svelte';
   import Icon from '../../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../../components/menu/Menu.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { formatAgo, formatDate, formatDuration, formatMoment } from '../../utilities/format';
+  import { formatDate, formatDuration, formatMoment, formatNumber, formatVideoDate } from '../../utilities/format';
   import { launch } from '../../utilities/routing/launch';
   import { loadOrExplain } from '../../utilities/load-code';
   import { navigation } from '../../utilities/routing/navigation.svelte';
@@ -42,6 +43,7 @@
     icon: isWithheld(video) ? Clock : AUDIENCES[widestVisibility(video)].icon,
     name: whoCanWatch(video),
   });
+  const channel = $derived(launch.token ? null : video.channel);
   const second = $derived(Math.floor(player.linkTime_s));
   const needsRelease = $derived(Boolean(video.hand_in) || video.audience?.withheld === 'draft');
   const release = $derived(needsRelease ? loadOrExplain(() => import('./Release.svelte')) : null);
@@ -56,6 +58,7 @@
       onSelect: () => void copyLink(video, share, second > 0 ? second : undefined),
     },
     ...(session.mayUpload ? [collectEntry(video, (changed) => watched.replace(changed))] : []),
+    ...(session.isAdmin ? [{ label: m.channels_feature(), icon: Star, onSelect: () => void feature() }] : []),
   ]);
   const entries = $derived.by((): MenuEntry[] => {
     if (launch.token) return video.can_manage ? ownerEntries() : [];
@@ -79,6 +82,10 @@
   async function showDetails(): Promise<void> {
     TechnicalDetails ??= (await loadOrExplain(() => import('./TechnicalDetails.svelte')))?.default;
     detailsOpen = TechnicalDetails !== undefined;
+  }
+
+  async function feature(): Promise<void> {
+    await (await loadOrExplain(() => import('../../library/channels/featuring')))?.feature('featured_videos', video.id);
   }
 
   function share(): void {
@@ -126,17 +133,19 @@
     </div>
   {/if}
   <Clamp lines={3}><h1>{video.title || m.shell_untitled()}</h1></Clamp>
+  {#if channel}<div class="channel"><ChannelLine {channel} /></div>{/if}
   <div class="about">
     <div class="facts">
-      {#if authorOf(video) && !session.open}<strong>{authorOf(video)}</strong>{/if}
+      {#if authorOf(video) && !session.open && !channel}<strong>{authorOf(video)}</strong>{/if}
       {#if video.loan}
         <a class="home" href={collectionPath(video.loan.collection)}>{video.loan.title}</a>
       {:else if video.collection && video.home?.title}
         <a class="home" href={collectionPath(video.collection)}>{video.home.title}</a>
       {/if}
-      <time datetime={dateOf(video)} title={formatDate(dateOf(video))}>
-        {video.recorded_at && !video.live ? m.home_recorded({ date: formatDate(video.recorded_at) }) : formatAgo(video.created_at)}
+      <time datetime={shownDateOf(video)} title={formatDate(shownDateOf(video))}>
+        {video.recorded_at && !video.live && !video.channel ? m.home_recorded({ date: formatDate(video.recorded_at) }) : formatVideoDate({ ...video, recorded_at: null })}
       </time>
+      {#if typeof video.views === 'number'}<span>{m.channels_views({ count: video.views, shown: formatNumber(video.views) })}</span>{/if}
       {#if !video.can_manage && isAhead(video.available_until)}
         <span>{m.ends_until({ time: formatMoment(video.available_until ?? '') })}</span>
       {/if}
@@ -221,6 +230,10 @@
 
   .share {
     min-height: 2.75rem;
+  }
+
+  .channel {
+    margin-block: var(--space-3) var(--space-2);
   }
 
   .reasons,

@@ -23,6 +23,7 @@
   import { isPortrait, startsByItself, THEATRE } from './first-look';
   import NoVideo from './NoVideo.svelte';
   import ResumeNote from './ResumeNote.svelte';
+  import SiteLine from './SiteLine.svelte';
   import VideoDetails from './VideoDetails.svelte';
   import { WatchedVideo } from '../../video/details/watched-video.svelte';
 
@@ -205,6 +206,7 @@
       <a class="icon-button leave over-picture" href="/" aria-label={m.watch_leave()} onclick={leave}><Icon icon={ChevronDown} /></a>
     </div>
     <div class="below">
+      {#if session.signedOut}<SiteLine />{/if}
       {@render note?.(player)}
       {#await grade then loaded}
         {#if loaded}<loaded.default {id} {player} />{/if}

@@ -5,7 +5,17 @@ import builtInLogo from './logo.svg';
 import { m } from '../../paraglide/messages';
 import { accentStyle } from './accent-shades';
 
-export const DEFAULTS: Site = { name: 'TritonTube', accent: null, logo: null, legal_url: null, default_visibility: null };
+export const DEFAULTS: Site = {
+  name: 'TritonTube',
+  accent: null,
+  logo: null,
+  legal_url: null,
+  default_visibility: null,
+  has_about: false,
+  allow_channels: false,
+  allow_indexing: true,
+  show_views: false,
+};
 
 export const BUILT_IN_LOGO = { url: builtInLogo, width: 32, height: 32 };
 

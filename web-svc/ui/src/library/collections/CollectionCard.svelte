@@ -33,6 +33,7 @@
     </p>{/if}
   <p class="card-meta">
     <CardAudience shared={collection} />
+    {#if collection.channel}<span class="owner">{collection.channel.name}</span>{/if}
     <span class="count">{m.collections_count({ count: collection.video_count })}</span>
   </p>
 </li>

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { onMount } from 'svelte';
   import { changeCollection, createCollection, type Collection } from '../../api/library/collections';
   import { DESCRIPTION_CHARS_MAX, TITLE_CHARS_MAX } from '../../api/video';
   import Dialog from '../../components/Dialog.svelte';
@@ -7,6 +8,9 @@
   import { Attempt } from '../../api/attempt.svelte';
   import { connection } from '../../api/offline/connection.svelte';
   import { keepFields } from '../../api/offline/drafts.svelte';
+  import ExplainedSwitch from '../../components/fields/ExplainedSwitch.svelte';
+  import { launch } from '../../utilities/routing/launch';
+  import { ownChannel } from '../channels/own-channel.svelte';
   import { m } from '../../paraglide/messages';
 
   interface Props {
@@ -28,6 +32,12 @@
   let end = $state(collection?.available_until ?? null);
   // svelte-ignore state_referenced_locally
   let allowsComments = $state(collection?.allow_comments ?? false);
+  // svelte-ignore state_referenced_locally
+  let isInChannel = $state(Boolean(collection?.channel));
+  const channelName = $derived(collection?.is_own && collection.owner && ownChannel.isOpen ? ownChannel.current?.name : undefined);
+  onMount(() => {
+    if (collection && !launch.token) ownChannel.loadQuietly();
+  });
 
   const forgetDraft = keepFields(() => `collection:${collection?.id ?? ''}`, draft, ['title', 'description']);
 
@@ -44,9 +54,10 @@
       // An older web service would refuse these fields.
       const available_until = end === (collection?.available_until ?? null) ? undefined : end;
       const allow_comments = allowsComments === Boolean(collection?.allow_comments) ? undefined : allowsComments;
+      const in_channel = isInChannel === Boolean(collection?.channel) ? undefined : isInChannel;
       onSave(
         await (collection
-          ? changeCollection(collection.id, { ...draft, due_at, available_until, allow_comments })
+          ? changeCollection(collection.id, { ...draft, due_at, available_until, allow_comments, in_channel })
           : createCollection(draft)),
       );
       forgetDraft();
@@ -74,6 +85,9 @@
         </label>
         <p class="hint">{m.comments_switch_hint()}</p>
       </div>
+      {#if channelName}
+        <ExplainedSwitch label={m.channels_show_in({ name: channelName })} hint={m.channels_show_in_hint()} bind:checked={isInChannel} />
+      {/if}
     {:else}
       <p class="muted">{m.collections_new_hint()}</p>
     {/if}

@@ -1,8 +1,9 @@
 /** Actions on the videos of a collection, for its editors. */
 
-import { CalendarClock, Check, Download, FolderOutput, Handshake, ListX } from 'lucide';
+import { CalendarClock, Check, Download, FolderOutput, Handshake, Image, ListX } from 'lucide';
 import {
   changeAllVideos,
+  changeCollection,
   changeVideos,
   listCollectionVideos,
   placeVideos,
@@ -29,6 +30,14 @@ export function entryActions(video: Video, page: OpenCollection, list: CardList 
   if (awaitsRelease(video)) {
     const onSelect = () => void release([video], page).catch((error) => toaster.show(explain(error).what));
     entries.push({ label: m.collections_release(), icon: Check, onSelect });
+  }
+  if (can_manage && !is_saved && video.playback?.poster && collection.cover !== video.id) {
+    const choose = async (): Promise<void> => page.show(await changeCollection(id, { cover: video.id }));
+    entries.push({
+      label: m.channels_use_as_cover(),
+      icon: Image,
+      onSelect: () => void choose().catch((error) => toaster.show(explain(error).what)),
+    });
   }
   if (video.hidden_from_audience && video.can_manage) {
     const onSelect = () => void lendInPlace([video], collection, page).catch((error) => toaster.show(explain(error).what));

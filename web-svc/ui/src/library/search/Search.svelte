@@ -10,6 +10,8 @@
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import { pageTitle } from '../../components/branding/site.svelte';
+  import { findSources, type Sources } from './found-sources';
+  import FoundSources from './FoundSources.svelte';
   import { rememberSearch } from './recent-searches';
   import Result from './Result.svelte';
   import { loadResults } from './search-pages';
@@ -22,12 +24,14 @@
   const { q, place, length, age, from, to, collection }: Props = $props();
 
   const MATCHES_MAX = 100;
+  const SOURCES_MAX = 4;
   const filters = $derived({ place, length, age, from, to, collection });
   const isFiltered = $derived(Boolean(place || length || age || collection));
   const isSignedIn = $derived(session.user !== null);
   const list = $derived(q && !isTooLong(q) && session.settled ? navigation.keep(`${searchPath(q, filters)} ${isSignedIn}`, createList) : null);
   // Without all pages, nobody knows the numbers.
   const isComplete = $derived(list !== null && !list.loading && !list.error && list.nextCursor === null);
+  const sources = $derived(list && (list.items.length > 0 || !list.loading) ? keptSources().current : null);
   const firstPartial = $derived(list?.items.find((found) => found.is_partial));
 
   $effect(() => {
@@ -38,9 +42,19 @@
     if (list) rememberSearch(q);
   });
 
+  /** They arrive with the first page, so that nothing moves. The back button brings them back. */
+  function keptSources(): { current: Sources | null } {
+    return navigation.keep(`sources ${searchPath(q, filters)} ${isSignedIn}`, () => ({ current: null }));
+  }
+
   function createList(): EntryList<FoundVideo> {
     const search = { q, filters };
-    return new EntryList((cursor, signal) => loadResults(search, cursor, signal));
+    const [kept, wantsSources] = [keptSources(), !isFiltered];
+    return new EntryList(async (cursor, signal) => {
+      const [page, found] = await Promise.all([loadResults(search, cursor, signal), wantsSources && !cursor ? findSources(search.q, SOURCES_MAX, signal) : null]);
+      if (found && found.channels.length + found.collections.length > 0) kept.current = found;
+      return page;
+    });
   }
 
   function describe(items: FoundVideo[]): string {
@@ -57,13 +71,14 @@
 {:else if isTooLong(q)}
   <TooLong />
 {:else}
-  {#if !list?.empty}
-    <h1>{isComplete && list ? m.search_found({ count: list.items.length, q }) : m.search_results({ q })}</h1>
+  {#if !list?.empty || sources}
+    <h1>{isComplete && list && !sources ? m.search_found({ count: list.items.length, q }) : m.search_results({ q })}</h1>
     <!-- One line is reserved while it loads. -->
     <p class="muted">{list && list.items.length > 0 ? describe(list.items) : '\u00a0'}</p>
   {/if}
   <SearchFilterBar {q} {filters} />
-  {#if list?.empty}
+  {#if sources}<FoundSources {...sources} />{/if}
+  {#if list?.empty && !sources}
     <EmptyState title={m.search_nothing({ q })} icon={SearchX}>
       {#if isFiltered}
         <p>{m.search_nothing_filtered()}</p>

@@ -12,9 +12,12 @@
   import { isTooLong, listHistory, searchVideos, type FoundVideo } from '../../api/library/watching';
   import Icon from '../../components/Icon.svelte';
   import { formatDuration } from '../../utilities/format';
-  import { searchPath, watchPath } from '../../utilities/routing/route';
+  import { channelPath, collectionPath, searchPath, watchPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
+  import { coverUrl } from '../../api/library/collections';
+  import Avatar from '../../components/Avatar.svelte';
+  import { findSources, type Sources } from './found-sources';
   import { hitsOf, type Hit } from './hits';
   import Marked from './Marked.svelte';
   import { markMatched, textFilter } from './marked-words';
@@ -32,12 +35,13 @@
 
   const TYPING_MS = 150;
   const VIDEOS = 6;
+  const SOURCES = 2;
   const SEEN_VIDEOS = 3;
   const id = $props.id();
 
   let recent = $state.raw(recentSearches());
   let seen = $state.raw(lastSeen);
-  let found: { q: string; items: FoundVideo[] } | null = $state.raw(null);
+  let found: ({ q: string; items: FoundVideo[] } & Sources) | null = $state.raw(null);
   let active = $state(-1);
   let panel: HTMLElement | undefined = $state();
 
@@ -58,7 +62,12 @@
     }
     const abort = new AbortController();
     const timer = setTimeout(() => {
-      searchVideos({ q: words, limit: VIDEOS, sentences: 1 }, abort.signal).then(({ items }) => (found = { q: words, items }), () => {});
+      Promise.all([searchVideos({ q: words, limit: VIDEOS, sentences: 1 }, abort.signal), findSources(words, SOURCES, abort.signal)]).then(
+        ([{ items }, sources]) => {
+          if (!abort.signal.aborted) found = { q: words, items, ...sources };
+        },
+        () => {},
+      );
     }, TYPING_MS);
     return () => {
       clearTimeout(timer);
@@ -125,6 +134,18 @@
 <div class="suggest" bind:this={panel} onmousedown={(event) => event.preventDefault()} onclick={choose}>
   <div id="search-suggestions" role="listbox" aria-label={m.search_suggestions()}>
     {#if q}
+      {#each found?.channels ?? [] as channel (channel.handle)}
+        <a class="menu-item" role="option" aria-selected="false" tabindex="-1" id={`${id}-@${channel.handle}`} href={channelPath(channel.handle)}>
+          <span class="face"><Avatar name={channel.name} picture={channel.picture} /></span>
+          <span class="text"><span class="line">{channel.name}</span><small class="line">@{channel.handle}</small></span>
+        </a>
+      {/each}
+      {#each found?.collections ?? [] as collection (collection.id)}
+        <a class="menu-item" role="option" aria-selected="false" tabindex="-1" id={`${id}-${collection.id}`} href={collectionPath(collection.id)}>
+          {@render picture(coverUrl(collection))}
+          <span class="text"><span class="line">{collection.title}</span><small class="line">{m.channels_collection()}</small></span>
+        </a>
+      {/each}
       {#each found?.items ?? [] as item (item.video.id)}
         {@const hit = hitOf(item, found?.q ?? q)}
         <a
@@ -184,6 +205,13 @@
     border-radius: 5px;
     background: var(--fill-strong);
     aspect-ratio: 16 / 9;
+  }
+
+  .face {
+    display: grid;
+    flex: none;
+    place-items: center;
+    width: 3rem;
   }
 
   .text {

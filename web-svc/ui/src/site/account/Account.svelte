@@ -1,5 +1,6 @@
 <script lang="ts">
   import { session } from '../../api/session.svelte';
+  import ChannelPanel from '../../library/channels/ChannelPanel.svelte';
   import JoinedPlatforms from '../lti/join/JoinedPlatforms.svelte';
   import OwnMail from '../mail/OwnMail.svelte';
   import { m } from '../../paraglide/messages';
@@ -24,6 +25,7 @@
     <div class="parts">
       <div>
         <NameForm user={session.user} />
+        <ChannelPanel user={session.user} />
         {#if session.sendsMail}<OwnMail user={session.user} />{/if}
         {#if session.user.has_password}
           <PasswordForm user={session.user} onChange={() => (changes += 1)} />

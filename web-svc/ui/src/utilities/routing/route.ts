@@ -7,6 +7,9 @@ export type Route =
   | ({ page: 'videos' } & VideoFilters)
   | ({ page: 'search'; q: string } & SearchFilters)
   | { page: 'history' }
+  | { page: 'about' }
+  | { page: 'channels' }
+  | { page: 'channel'; handle: string; sort?: VideoSort }
   | { page: 'collections' }
   | { page: 'collection'; id: string; q?: string; share?: boolean; confirmation?: boolean; tab?: DeskTab }
   | { page: 'saved'; q?: string }
@@ -54,7 +57,7 @@ const DESK_TABS = ['assignments', 'questions', 'people'] as const;
 /** The tabs of a collection for the people who manage it. Without one, it shows its videos. */
 export type DeskTab = (typeof DESK_TABS)[number];
 
-const SORTS = ['oldest', 'title', 'recorded', 'recorded-oldest'] as const;
+const SORTS = ['oldest', 'title', 'recorded', 'recorded-oldest', 'views'] as const;
 /** Without it, the newest videos are first. */
 export type VideoSort = (typeof SORTS)[number];
 
@@ -103,6 +106,8 @@ export interface SearchFilters {
 
 /** Pages whose address is their name. */
 type SimplePage =
+  | 'about'
+  | 'channels'
   | 'history'
   | 'questions'
   | 'collections'
@@ -127,6 +132,8 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
   const help = /^\/help(?:\/(.+))?$/.exec(path);
   if (help) return { page: 'help', name: help[1], anchor: hash.slice(1) || undefined };
   if (path.startsWith('/old/')) return { page: 'old-address' };
+  const handle = /^\/(?:@|%40)([\w-]+)$/.exec(path)?.[1];
+  if (handle) return { page: 'channel', handle, sort: oneOf(SORTS, query.get('sort')) };
   switch (path) {
     case '/':
     case '':
@@ -185,6 +192,8 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
       return { page: 'join' };
     case '/year-end':
       return { page: 'year-end' };
+    case '/about':
+    case '/channels':
     case '/history':
     case '/questions':
     case '/collections':
@@ -264,6 +273,10 @@ export function parseStart(text: string | null): number | undefined {
 
 export function videosPath({ sort, mine, tag, year }: VideoFilters = {}): string {
   return withQuery('/videos', { sort, mine: mine ? 'true' : undefined, tag, year });
+}
+
+export function channelPath(handle: string, sort?: VideoSort): string {
+  return withQuery(`/@${handle}`, { sort });
 }
 
 export function studioPath(filters: StudioFilters = {}): string {

@@ -1,9 +1,10 @@
 <script lang="ts">
   import { CornerUpRight, EllipsisVertical } from 'lucide';
   import type { Snippet } from 'svelte';
-  import { authorOf, dateOf, isLentTo, type Video } from '../../api/video';
-  import { formatDate, formatVideoDate, speakDuration } from '../../utilities/format';
-  import { watchPath } from '../../utilities/routing/route';
+  import { authorOf, isLentTo, shownDateOf, type Video } from '../../api/video';
+  import { formatDate, formatNumber, formatVideoDate, speakDuration } from '../../utilities/format';
+  import { channelPath, watchPath } from '../../utilities/routing/route';
+  import { launch } from '../../utilities/routing/launch';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
   import { withheldUntil } from '../audience/reach';
@@ -27,17 +28,20 @@
     urgent?: boolean;
     /** The collection whose page shows the card. */
     collection?: { id: string; is_saved: boolean; can_manage: boolean };
+    /** True on the page of the video's channel. */
+    isInChannel?: boolean;
     /** Shows below the title. */
     children?: Snippet;
   }
-  const { video, position_ms = null, level = 3, entries = [], urgent = false, collection, children }: Props = $props();
+  const { video, position_ms = null, level = 3, entries = [], urgent = false, collection, isInChannel = false, children }: Props = $props();
 
   const title = $derived(video.title || m.shell_untitled());
   const isAtHome = $derived(collection !== undefined && collection.id === video.collection);
   const isLent = $derived(collection !== undefined && isLentTo(video, collection.id));
   // A handed-in video belongs to the collection's owner, but people look for its sender.
   const origin = $derived(originOf(video));
-  const person = $derived(session.open || isAtHome ? null : authorOf(video));
+  const channel = $derived(isInChannel || launch.token ? null : video.channel);
+  const person = $derived(session.open || isAtHome || isInChannel || channel ? null : authorOf(video));
   let hovered = $state(false);
 </script>
 
@@ -51,6 +55,7 @@
     <span class="visually-hidden">{video.live ? '' : speakDuration(video.duration_ms)}</span>
   </a>
   {@render children?.()}
+  {#if channel}<p class="channel"><a href={channelPath(channel.handle)}>{channel.name}</a></p>{/if}
   {#if origin}<p class="origin muted">{origin}</p>{/if}
   <CardNotes {video} showsLoan={isLent && Boolean(collection?.can_manage)} />
   <p class="card-meta">
@@ -59,8 +64,9 @@
     {/if}
     <CardAudience shared={video} isAtHome={isAtHome || isLent} />
     {#if person}<span class="owner">{person}</span>{/if}
+    {#if typeof video.views === 'number'}<span class="owner views">{m.channels_views({ count: video.views, shown: formatNumber(video.views) })}</span>{/if}
     <!-- A scheduled video shows the day on which it appears instead. -->
-    {#if !withheldUntil(video)}<time datetime={dateOf(video)} title={formatDate(dateOf(video))}>{formatVideoDate(video)}</time>{/if}
+    {#if !withheldUntil(video)}<time datetime={shownDateOf(video)} title={formatDate(shownDateOf(video))}>{formatVideoDate(video)}</time>{/if}
   </p>
   {#if entries.length > 0}
     <div class="more"><Menu label={m.shell_more_about({ title })} {entries}><Icon icon={EllipsisVertical} /></Menu></div>
@@ -71,6 +77,32 @@
   .picture {
     position: relative;
     display: block;
+  }
+
+  /* It lies above the link that covers the card. */
+  .channel > a {
+    position: relative;
+    display: block;
+    width: fit-content;
+    max-width: 100%;
+    padding-block: 0.1875rem;
+    overflow: hidden;
+    color: var(--text-muted);
+    font-size: var(--text-s);
+    line-height: 1.125rem;
+    text-decoration: none;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+    unicode-bidi: plaintext;
+  }
+
+  .channel > a:hover {
+    color: var(--text);
+    text-decoration: underline;
+  }
+
+  .channel + .card-meta {
+    margin-top: 0;
   }
 
   .origin {

@@ -21,6 +21,8 @@ export interface FirstDetails {
   title: string;
   visibility?: Visibility;
   collection?: string;
+  /** With `false`, the video waits until somebody publishes it. */
+  released?: string;
   /** The name of somebody who hands a video in. */
   from?: string;
   /** The id of the video whose file this one replaces. */

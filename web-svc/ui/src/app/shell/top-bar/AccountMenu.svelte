@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { CircleQuestionMark, LogOut, Scale, Settings, ShieldCheck, User } from 'lucide';
+  import { CircleQuestionMark, Info, LogOut, Scale, Settings, ShieldCheck, User } from 'lucide';
   import { MediaQuery } from 'svelte/reactivity';
   import { explain } from '../../../api/problem';
   import Avatar from '../../../components/Avatar.svelte';
@@ -56,6 +56,7 @@
     const withoutTab = isPhone.current ? places().main.filter((place) => !place.isInBar) : [];
     const links: MenuEntry[] = withoutTab.map(({ name, icon, path }) => ({ label: name, icon, href: path }));
     if (session.open) links.push({ label: m.shell_protect(), icon: ShieldCheck, href: '/setup' });
+    if (site.current.has_about) links.push({ label: m.channels_about(), icon: Info, href: '/about' });
     links.push({ label: m.shell_help(), icon: CircleQuestionMark, href: '/help' });
     if (site.current.legal_url) links.push({ label: m.shell_legal(), icon: Scale, href: site.current.legal_url });
     if (user) {

@@ -28,6 +28,7 @@
 
   let following: NextVideos | null = $state.raw(null);
   const videos = $derived.by(() => following?.videos);
+  const others = $derived.by(() => following?.others);
   const from = $derived.by(() => following?.from ?? null);
   const list = $derived.by(() => following?.list);
   let autoplay = $derived(!launch.isOfVideo && readAutoplay(from !== null));
@@ -60,6 +61,7 @@
   });
 
   function pathOf(next: Video): string {
+    if (others) return watchPath(next.id);
     return watchPath(next.id, undefined, undefined, list ? collection : from?.id);
   }
 
@@ -81,14 +83,14 @@
         {#if videos.length === 0}<br />{m.collections_last()}{/if}
       </span>
     {:else}
-      <span>{videos.length > 0 ? m.watch_new_videos() : m.watch_no_next()}</span>
+      <span>{videos.length > 0 ? m.watch_more_videos() : m.watch_no_next()}</span>
     {/if}
     {#if videos.length > 0 && !launch.isOfVideo && !wasWaiting}
       <label class="check-row">{m.watch_autoplay()}<input class="switch" type="checkbox" role="switch" bind:checked={autoplay} onchange={choose} /></label>
     {/if}
   </div>
-  <ul class="tab-list" data-list={list?.path}>
-    {#each videos as next (next.id)}
+  <ul class="tab-list" data-list={others ? undefined : list?.path}>
+    {#each others ?? videos as next (next.id)}
       {@const person = originOf(next) || (session.open ? null : authorOf(next))}
       <li data-video={next.id}>
         <a class="video-line" href={pathOf(next)}>

@@ -5,7 +5,7 @@ import { isPlayable, isWaitingHandIn, type Video } from '../../../api/video';
 import { parseRoute } from '../../../utilities/routing/route';
 import { loadResults, type Search } from '../../../library/search/search-pages';
 import { m } from '../../../paraglide/messages';
-import { studioQuery, videosQuery } from '../../../video/lists/list-queries';
+import { channelQuery, studioQuery, videosQuery } from '../../../video/lists/list-queries';
 
 /** More than the panel shows, because some may not play. */
 const LOADED_VIDEOS = 40;
@@ -27,6 +27,8 @@ export async function nextInList(id: string, path: string, signal: AbortSignal):
       const title = [m.shell_videos(), route.tag, route.year].filter(Boolean).join(' · ');
       return { title, videos: await listAfter(id, videosQuery(route), signal) };
     }
+    case 'channel':
+      return { title: `@${route.handle}`, videos: await listAfter(id, channelQuery(route), signal) };
     case 'studio':
       return { title: m.shell_studio(), videos: await listAfter(id, studioQuery(route), signal) };
     case 'search':

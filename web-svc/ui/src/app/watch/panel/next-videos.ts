@@ -1,13 +1,18 @@
-/** The videos that follow one: those after it in the list that led to it or in its collection, or else older ones and then the newest. */
+/** The videos that follow one: those after it in the list that led to it or in its collection, and then related ones, older ones and the newest. */
 
 import { listVideos, type VideoQuery } from '../../../api/client';
 import { getCollection, listCollectionVideos, type Collection } from '../../../api/library/collections';
+import { api, bodyOf } from '../../../api/operations';
+import { launch } from '../../../utilities/routing/launch';
 import { RequestFailed } from '../../../api/problem';
 import { isPlayable, isWaitingHandIn, type Video } from '../../../api/video';
 import { session } from '../../../api/session.svelte';
 import { isWithheldHere } from '../../../video/audience/reach';
 
 const SHOWN_MAX = 20;
+
+/** The videos that this tab has shown. Related videos lead to each other, so Autoplay would go round in a circle. */
+const visited = new Set<string>();
 
 export interface CurrentVideo {
   id: string;
@@ -24,15 +29,20 @@ export interface NextVideos {
   /** The page that lists the videos, if it is not that of a collection. */
   list?: { path: string; title: string };
   videos: Video[];
+  /** Suggestions after the last video of a collection or a list. They do not play by themselves. */
+  others?: Video[];
 }
 
 /** Hand-ins that the class cannot watch yet follow only each other, within their assignment. */
 export async function nextVideos(current: CurrentVideo, collection: string | null, signal: AbortSignal): Promise<NextVideos> {
+  visited.add(current.id);
   // The video has successors without the list, too.
   const listed = await nextAsListed(current, signal).catch(() => null);
-  if (listed) return listed;
-  const following = collection ? await nextInCollection(current, collection, signal) : null;
-  return following ?? { from: null, videos: await nextByAge(current, signal) };
+  const following = listed ?? (collection ? await nextInCollection(current, collection, signal) : null);
+  if (!following) return { from: null, videos: await suggested(current, signal) };
+  // A course and an assignment keep people with their work.
+  if (following.videos.length > 0 || launch.token || current.assignment) return following;
+  return { ...following, others: await suggested(current, signal).catch(() => []) };
 }
 
 /** The first video that may play by itself. The screen may be a projector, so it is never one that the audience cannot watch. */
@@ -62,6 +72,14 @@ async function nextInCollection({ id, assignment }: CurrentVideo, collection: st
     if (error instanceof RequestFailed && [400, 401, 404].includes(error.problem.status)) return null;
     throw error;
   }
+}
+
+async function suggested(current: CurrentVideo, signal: AbortSignal): Promise<Video[]> {
+  const params = { path: { id: current.id }, query: { limit: SHOWN_MAX } };
+  // An older web service has no related videos.
+  const page = await bodyOf(api.GET('/api/v1/videos/{id}/related', { params, signal })).catch(() => null);
+  const related = page?.items.filter(({ id }) => !visited.has(id)) ?? [];
+  return related.length < SHOWN_MAX ? unique([...related, ...(await nextByAge(current, signal))]).slice(0, SHOWN_MAX) : related;
 }
 
 /** The viewer's own private and unlisted videos are among them. */

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { m } from '../../../paraglide/messages';
-  import ExplainedSwitch from './ExplainedSwitch.svelte';
+  import ExplainedSwitch from '../../../components/fields/ExplainedSwitch.svelte';
 
   let { checked = $bindable() }: { checked: boolean } = $props();
 </script>

@@ -31,7 +31,14 @@
 <LinkGate {guest}>
   {#if guest.content}
     {@const { title, video } = guest.content}
-    <Room {title} {video} byline={bylineOf(guest.content)} nextHint={m.live_next_guest_hint()} onMissing={() => guest.renew()}>
+    <Room
+      {title}
+      {video}
+      byline={bylineOf(guest.content)}
+      startsAt={guest.content.starts_at}
+      nextHint={m.live_next_guest_hint()}
+      onMissing={() => guest.renew()}
+    >
       {#snippet actions()}
         {#if video?.download}
           <a class="button" href={video.download} download onclick={(event) => void followRenewed(event, () => guest.renew())}>

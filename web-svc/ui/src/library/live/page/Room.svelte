@@ -5,7 +5,7 @@
   import { isPlayable, type Video } from '../../../api/video';
   import Clamp from '../../../components/Clamp.svelte';
   import Icon from '../../../components/Icon.svelte';
-  import { formatDate } from '../../../utilities/format';
+  import { formatDate, formatMoment } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
   import LazyPlayer from '../../../video/player/LazyPlayer.svelte';
   import { PlayerState } from '../../../video/player/player-state.svelte';
@@ -18,6 +18,8 @@
     video: Video | null;
     /** A line below the title. */
     byline: string;
+    /** The announced start of the next broadcast. */
+    startsAt?: string | null;
     /** Says what happens after a broadcast. */
     nextHint: string;
     onMissing(): Promise<boolean>;
@@ -27,7 +29,7 @@
     /** Comes last, while a broadcast or its recording is in the player. */
     below?: Snippet<[Video, PlayerState]>;
   }
-  const { title, video, byline, nextHint, onMissing, actions, children, below }: Props = $props();
+  const { title, video, byline, startsAt, nextHint, onMissing, actions, children, below }: Props = $props();
 
   /** The broadcast in the player. It stays there after its end. */
   let chosen: string | null = $state(null);
@@ -47,7 +49,11 @@
       <div class="waiting">
         <Icon icon={Radio} size_px={36} />
         <div role="status">
-          <strong>{video?.live ? m.live_starting() : video ? m.live_not_now() : m.live_not_yet()}</strong>
+          {#if startsAt && !video?.live}
+            <strong>{m.live_starts({ time: formatMoment(startsAt) })}</strong>
+          {:else}
+            <strong>{video?.live ? m.live_starting() : video ? m.live_not_now() : m.live_not_yet()}</strong>
+          {/if}
           <p class="muted">{video && !video.live ? nextHint : m.live_waiting_hint()}</p>
         </div>
         {#if video && !video.live && isPlayable(video)}

@@ -3,6 +3,7 @@
   import { Link, Lock, Settings, VideoOff } from 'lucide';
   import { onMount } from 'svelte';
   import BroadcastPanel from '../broadcast/BroadcastPanel.svelte';
+  import ChannelLine from '../../channels/ChannelLine.svelte';
   import Comments from '../../comments/Comments.svelte';
   import CopyButton from '../../../components/fields/CopyButton.svelte';
   import EmptyState from '../../../components/feedback/EmptyState.svelte';
@@ -49,8 +50,16 @@
   </Notice>
 {:else if waiting.content}
   {@const { stream, video } = waiting.content}
-  <Room title={stream.title} {video} byline={stream.owner ?? ''} nextHint={m.live_next_hint()} onMissing={() => waiting.renew()}>
+  <Room
+    title={stream.title}
+    {video}
+    byline={stream.channel ? '' : (stream.owner ?? '')}
+    startsAt={stream.starts_at}
+    nextHint={m.live_next_hint()}
+    onMissing={() => waiting.renew()}
+  >
     {#snippet actions()}
+      {#if stream.channel}<ChannelLine channel={stream.channel} />{/if}
       <CopyButton value={stream.url} action={m.sharing_copy_link()} icon={Link} />
       {#if video}<a class="button" href={watchPath(video.id)}>{m.live_open_video()}</a>{/if}
       {#if stream.can_manage}<a class="button" href={streamPath(id)}><Icon icon={Settings} />{m.live_set_up()}</a>{/if}

@@ -5,7 +5,8 @@
   import { getCollection, type Collection } from '../../../api/library/collections';
   import type { NewStream, Stream } from '../../../api/library/streams';
   import { TITLE_CHARS_MAX } from '../../../api/video';
-  import ExplainedSwitch from '../broadcast/ExplainedSwitch.svelte';
+  import ExplainedSwitch from '../../../components/fields/ExplainedSwitch.svelte';
+  import TimeField from '../../../components/fields/TimeField.svelte';
   import LiveCaptionsSwitch from '../broadcast/LiveCaptionsSwitch.svelte';
   import CollectionField from '../../actions/CollectionField.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
@@ -31,6 +32,7 @@
   let audience: AudienceChoice = $state.raw(audienceOf(first ?? { visibility: session.open ? 'unlisted' : 'private', shared_with: null }));
   let live_captions = $state(first?.live_captions ?? false);
   let low_latency = $state(first?.low_latency ?? false);
+  let start = $state(first?.starts_at ?? null);
   let home: Collection | null = $state.raw(null);
   let homeField: CollectionField | undefined = $state();
 
@@ -41,8 +43,10 @@
 
   async function submit(event: SubmitEvent): Promise<void> {
     event.preventDefault();
+    // An older web service would refuse this field.
+    const starts_at = start === (stream?.starts_at ?? null) ? undefined : start;
     if (await homeField?.complete())
-      await saving.run(() => onSave({ title: title.trim(), ...audience, collection: home?.id, live_captions, low_latency }));
+      await saving.run(() => onSave({ title: title.trim(), ...audience, collection: home?.id, live_captions, low_latency, starts_at }));
   }
 </script>
 
@@ -63,6 +67,7 @@
   {#if loading.error}<Notice error={loading.error} />{/if}
   {#if home}<p class="muted">{m.live_collection_hint({ title: home.title })}</p>{/if}
   <Audience folds value={audience} owner={first?.owner} onChange={(chosen) => (audience = chosen)} />
+  <TimeField label={m.live_start_field()} hint={m.live_start_hint()} value={start} onChange={(time) => (start = time)} />
   <LiveCaptionsSwitch bind:checked={live_captions} />
   <ExplainedSwitch label={m.live_low_latency()} hint={m.live_low_latency_hint()} bind:checked={low_latency} />
   {#if first}<p class="muted">{m.live_change_hint()}</p>{/if}

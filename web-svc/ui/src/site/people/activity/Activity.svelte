@@ -46,6 +46,13 @@
     legal_url: m.shell_legal,
     default_visibility: m.site_audience,
     second_factor_roles: m.people_factor_roles,
+    description: m.channels_description,
+    about: m.channels_about_page,
+    featured_videos: m.channels_featured,
+    featured_collections: m.channels_featured,
+    allow_channels: m.channels_allow,
+    allow_indexing: m.channels_indexing,
+    show_views: m.channels_show_views,
   };
 
   const list = $derived(session.isAdmin ? navigation.keep(`activity ${person ?? ''}`, createList) : null);

@@ -38,6 +38,8 @@ export const EVENTS: Record<string, (() => string) | undefined> = {
   'collection-copied': m.people_activity_collection_copied,
   'collection-deletion-changed': m.people_activity_collection_deletion_changed,
   'collection-emptied': m.people_activity_collection_emptied,
+  'channel-saved': m.people_activity_channel_saved,
+  'channel-removed': m.people_activity_channel_removed,
   'stream-created': m.people_activity_stream_created,
   'stream-key-replaced': m.people_activity_stream_key_replaced,
   'stream-audience-changed': m.people_activity_stream_audience_changed,

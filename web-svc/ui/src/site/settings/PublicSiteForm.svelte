@@ -1,0 +1,118 @@
+<!-- The settings with which a site introduces itself to strangers. -->
+<script lang="ts">
+  import { X } from 'lucide';
+  import { onMount } from 'svelte';
+  import { Attempt } from '../../api/attempt.svelte';
+  import { changeSite, getFrontPage, SITE_DESCRIPTION_CHARS_MAX, type FrontPage, type SitePatch } from '../../api/site/site';
+  import { DESCRIPTION_CHARS_MAX } from '../../api/video';
+  import { site } from '../../components/branding/site.svelte';
+  import Notice from '../../components/feedback/Notice.svelte';
+  import ExplainedSwitch from '../../components/fields/ExplainedSwitch.svelte';
+  import Icon from '../../components/Icon.svelte';
+  import { unfeature, type FeaturedList } from '../../library/channels/featuring';
+  import { m } from '../../paraglide/messages';
+  import { toaster } from '../../utilities/toast.svelte';
+
+  const LISTS: FeaturedList[] = ['featured_videos', 'featured_collections'];
+
+  const id = $props.id();
+  const attempt = new Attempt();
+  let front: FrontPage | null = $state.raw(null);
+  /** Only the fields that somebody has touched, so that changes of other administrators stay. */
+  let edits: SitePatch = $state({});
+
+  const values = $derived.by(() => ({ ...site.current, about: front?.about, ...edits }));
+  const featured = $derived.by(() => LISTS.flatMap((list) => front?.[list].map((item) => ({ list, item })) ?? []));
+  const switches = $derived([
+    { name: 'allow_channels', label: m.channels_allow(), hint: m.channels_allow_hint() },
+    { name: 'allow_indexing', label: m.channels_indexing(), hint: m.channels_indexing_hint() },
+    { name: 'show_views', label: m.channels_show_views(), hint: m.channels_show_views_hint() },
+  ] as const);
+
+  onMount(() => attempt.load(load));
+
+  async function load(): Promise<void> {
+    front = await getFrontPage();
+  }
+
+  async function save(): Promise<void> {
+    const sent = JSON.stringify(edits);
+    site.show(await changeSite(edits));
+    await load();
+    // The person may have typed more meanwhile.
+    if (JSON.stringify(edits) === sent) edits = {};
+    toaster.show(m.site_saved());
+  }
+
+  function submit(event: SubmitEvent): void {
+    event.preventDefault();
+    void attempt.run(save);
+  }
+</script>
+
+<form class="form" aria-labelledby="{id}-title" onsubmit={submit}>
+  <div>
+    <h2 id="{id}-title">{m.channels_public_site()}</h2>
+    <p class="muted"><a href="/help/use/public-site">{m.channels_guide()}</a></p>
+  </div>
+  <div class="field">
+    <label for="{id}-description">{m.channels_description()}</label>
+    <textarea
+      id="{id}-description"
+      class="input"
+      rows="2"
+      maxlength={SITE_DESCRIPTION_CHARS_MAX}
+      aria-describedby="{id}-description-hint"
+      bind:value={() => values.description ?? '', (text) => (edits.description = text)}></textarea>
+    <p id="{id}-description-hint" class="hint">{m.channels_description_hint()}</p>
+  </div>
+  <label class="field">
+    {m.channels_about_page()}
+    <textarea
+      class="input"
+      rows="5"
+      maxlength={DESCRIPTION_CHARS_MAX}
+      disabled={!front}
+      bind:value={() => values.about ?? '', (text) => (edits.about = text)}></textarea>
+  </label>
+  <fieldset class="field">
+    <legend>{m.channels_featured()}</legend>
+    <div class="chips">
+      {#each featured as { list, item } (item.id)}
+        <button
+          class="chip"
+          type="button"
+          aria-label={m.channels_unfeature({ title: item.title })}
+          onclick={() => void attempt.run(() => unfeature(list, item.id).then(load))}
+        >
+          <span>{item.title}</span><Icon icon={X} small />
+        </button>
+      {/each}
+    </div>
+    <p class="hint">{m.channels_featured_hint()}</p>
+  </fieldset>
+  {#each switches as { name, label, hint } (name)}
+    <ExplainedSwitch {label} {hint} bind:checked={() => values[name] ?? false, (isOn) => (edits[name] = isOn)} />
+  {/each}
+  {#if attempt.error}<Notice error={attempt.error} />{/if}
+  <div>
+    <button class="button primary" type="submit" disabled={attempt.busy || Object.keys(edits).length === 0}>{m.channels_apply()}</button>
+  </div>
+</form>
+
+<style>
+  form {
+    max-width: 36rem;
+    margin-top: var(--space-10);
+  }
+
+  .chip {
+    max-width: 100%;
+  }
+
+  .chip > span {
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+</style>
