@@ -68,6 +68,7 @@ pub(crate) const TOPICS: &[Topic] = &[
     LAUNCHES,
     COMMENTS,
     PEOPLE,
+    PUBLIC_SITE,
     TABLES,
     ZIP,
     UNIVERSITY,
@@ -540,6 +541,22 @@ const COMMENTS: Topic = Topic {
         ratio("comments-middle", "time of a page in the middle: 10,000 comments / 100", AtMost(2.0)),
         figure("comments-sqlite", "a million comments in SQLite", Unbounded, "MiB"),
         figure("comments-etcd", "a million comments in etcd's file", Unbounded, "MiB"),
+    ],
+    remarks: &[],
+};
+
+const PUBLIC_SITE: Topic = Topic {
+    title: "A large public site",
+    method: "Two installations have 10,000 and 100,000 public videos with two tags each, in 1,000 channels. Both show view \
+             counts. A visitor sends the requests of each page, one after the other. The videos have no files.",
+    bound_heading: "Goal",
+    goals: &[
+        ratio("public-home", "time of the requests for Home: 100,000 videos / 10,000", AtMost(2.0)),
+        ratio("public-channel", "time of the requests for a channel: 100,000 videos / 10,000", AtMost(2.0)),
+        ratio("public-related", "time of the list Up next: 100,000 videos / 10,000", AtMost(2.0)),
+        ratio("public-watch", "time of the requests before a video starts: 100,000 videos / 10,000", AtMost(2.0)),
+        ratio("public-sitemap", "time of one part of the sitemap: 100,000 videos / 10,000", AtMost(2.0)),
+        figure("public-index", "time of the sitemap's index with 100,000 videos", Unbounded, "ms"),
     ],
     remarks: &[],
 };

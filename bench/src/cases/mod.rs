@@ -140,6 +140,11 @@ pub(crate) const CASES: &[Case] = &[
         run: large_library::people::growth,
     },
     Case { name: "people-space", what: "100,000 people of a platform in etcd", run: large_library::people::space },
+    Case {
+        name: "public-site",
+        what: "pages with 10,000 and 100,000 public videos",
+        run: large_library::public_site::growth,
+    },
     Case { name: "table", what: "dry runs of 10,000 and 100,000 rows", run: large_library::table_dry_run::growth },
     Case { name: "etcd-growth", what: "a hundredth and a tenth of a university in etcd", run: university::growth },
     Case { name: "etcd-university", what: "100,000 videos and 20,000 people in etcd", run: university::full_size },

@@ -4,6 +4,7 @@ pub(super) mod attendance;
 pub(super) mod comments;
 pub(super) mod loans;
 pub(super) mod people;
+pub(super) mod public_site;
 pub(super) mod table_dry_run;
 
 use std::{

@@ -209,7 +209,7 @@ pub(crate) fn account(id: UserId, name: &str, number: u32) -> [(RecordKey, Value
 }
 
 /// The first person of each class leads it.
-fn student(number: u32) -> [(RecordKey, Value); 2] {
+pub(super) fn student(number: u32) -> [(RecordKey, Value); 2] {
     let mut records = account(UserId::generate(), &user_name(number), number);
     let (user, class) = (&mut records[0].1, format!("class {}", number % CLASSES));
     user["groups"] = json!([class, format!("year {}", number / 7 % 4 + 1)]);
