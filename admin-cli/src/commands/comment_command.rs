@@ -107,9 +107,11 @@ pub(crate) async fn run(session: &Session, command: CommentCommand) -> Result<()
             at,
             reply_to,
             private,
-        } => {
-            show(client.add_comment(video, &NewComment { text, at_ms: at, reply_to, collection, own, private }).await?)
-        }
+        } => show(
+            client
+                .add_comment(video, &NewComment { text, at_ms: at, reply_to, collection, own, private, public: false })
+                .await?,
+        ),
         CommentCommand::Edit { comment, text, pinned, answered } => {
             let [pinned, answered] = [pinned, answered].map(|state| state.map(|state| state == "on"));
             show(client.edit_comment(comment.video, comment.id, &CommentPatch { text, pinned, answered }).await?)

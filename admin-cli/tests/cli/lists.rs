@@ -14,6 +14,7 @@ const VIDEOS: &str = "GET /api/v1/videos";
 pub(crate) fn video(title: &str, state: VideoState) -> Video {
     Video {
         channel: None,
+        public_comments: false,
         published_at: None,
         views: None,
         missing_qualities: None,

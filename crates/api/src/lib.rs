@@ -23,8 +23,8 @@ pub mod unknown_fields;
 
 pub use blob::{BlobHash, BlobKey};
 pub use id::{
-    CollectionId, CommentId, Epoch, Generation, InvitationId, LinkId, NodeId, NodeUrl, PartitionId, PlatformId,
-    StreamId, TokenId, UserId, VideoId, WebhookId,
+    AccountRequestId, CollectionId, CommentId, Epoch, Generation, InvitationId, LinkId, NodeId, NodeUrl, PartitionId,
+    PlatformId, ReportId, StreamId, TokenId, UserId, VideoId, WebhookId,
 };
 pub use language::Language;
 pub use record_kind::RecordKind;

@@ -17,6 +17,8 @@ pub enum PersonalData {
     Internal,
     /// Watch positions. Only the person gets them.
     WatchHistory,
+    /// The request for an account. It belongs to the person who has its e-mail address.
+    OfAddress,
     /// The person and administrators get these extracts.
     Extracts(&'static [Extract]),
 }
@@ -59,6 +61,9 @@ impl RecordKind {
             Attendance => Extracts(ATTENDANCE),
             Grade => Extracts(GRADE),
             Comment => Extracts(COMMENT),
+            Like => Extracts(LIKE),
+            Report => Extracts(REPORT),
+            AccountRequest => PersonalData::OfAddress,
             Activity => Extracts(ACTIVITY),
             Position | History => PersonalData::WatchHistory,
             // A process reports the owners of its running broadcasts, which are videos, too.
@@ -83,7 +88,7 @@ impl RecordKind {
         match self.personal_data() {
             PersonalData::Extracts(extracts) => extracts.iter().any(|extract| extract.goes_with_person),
             PersonalData::WatchHistory => true,
-            PersonalData::Internal | PersonalData::None => false,
+            PersonalData::OfAddress | PersonalData::Internal | PersonalData::None => false,
         }
     }
 }
@@ -179,6 +184,8 @@ const COMMENT: &[Extract] = &[
         ..by_field("feedback-for-you", "sender", &["video_id", "text", "at_ms", "created_at"])
     },
 ];
+const LIKE: &[Extract] = &[Extract { unless: Some("expires_at"), ..by_key("likes", &["video_id", "at"]) }];
+const REPORT: &[Extract] = &[by_key("reports", &["video_id", "comment_id", "message", "created_at"])];
 const ACTIVITY: &[Extract] = &[
     // The detail of such a change may name another person.
     by_field("changes-by-you", "who_id", &["at", "kind", "event", "video_id", "collection_id", "stream_id"]),

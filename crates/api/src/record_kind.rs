@@ -38,6 +38,12 @@ pub enum RecordKind {
     Stream,
     /// A comment, or the state of a discussion.
     Comment,
+    /// The like of a person for a video.
+    Like,
+    /// A complaint about a video or a comment.
+    Report,
+    /// A request for an account.
+    AccountRequest,
     /// The notices of one change.
     Notice,
     /// A mail or an event that waits for its delivery.
@@ -171,6 +177,9 @@ impl RecordKind {
         Handle         = "handle",          WithPeople,    First,    false,    0;
         Stream         = "stream",          Always,        First,    false,    0;
         Comment        = "comment",         WithPeople,    First,    false,    0;
+        Like           = "like",            WithPeople,    First,    true,     0;
+        Report         = "report",          WithPeople,    First,    true,     0;
+        AccountRequest = "account-request", Never,         First,    true,     0;
         Notice         = "notice",          Never,         No,       true,     0;
         Outbox         = "outbox",          Never,         No,       true,     0;
         Webhook        = "webhook",         Never,         First,    false,    0;

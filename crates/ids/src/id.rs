@@ -92,7 +92,7 @@ macro_rules! base64_id {
             }
 
             /// The id with these bytes.
-            pub fn from_bytes(bytes: [u8; 16]) -> Self {
+            pub const fn from_bytes(bytes: [u8; 16]) -> Self {
                 Self(Uuid::from_bytes(bytes))
             }
 
@@ -191,6 +191,20 @@ base64_id!(
     LinkId,
     "a link id",
     "The id of a share link: a UUIDv7 as 22 characters of URL-safe base64."
+);
+
+base64_id!(
+    /// The id of a request for an account.
+    AccountRequestId,
+    "the id of a request for an account",
+    "The id of a request for an account: a UUIDv7 as 22 characters of URL-safe base64."
+);
+
+base64_id!(
+    /// The id of a report about a video or a comment.
+    ReportId,
+    "a report id",
+    "The id of a report: a UUIDv7 as 22 characters of URL-safe base64."
 );
 
 base64_id!(

@@ -55,6 +55,7 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         download: record.check_has_original().is_ok().then(|| format!("{prefix}{}", download_path(record))),
         allow_download: !record.downloads_off,
         allow_comments: record.allow_comments,
+        public_comments: record.public_comments,
         notices: Vec::new(),
         captions: record.shown_captions().iter().map(|caption| caption.view(record.id, prefix)).collect(),
         descriptions: record

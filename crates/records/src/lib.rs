@@ -16,6 +16,7 @@ mod position_record;
 mod record_key;
 mod running_time;
 mod stream_record;
+mod taking_part;
 mod trash_record;
 mod upload_record;
 mod video;
@@ -46,6 +47,7 @@ pub use position_record::PositionRecord;
 pub use record_key::RecordKey;
 pub use running_time::{ConfirmedTime, RunningTime};
 pub use stream_record::{StreamLinkTarget, StreamRecord};
+pub use taking_part::{LikeRecord, ReportRecord};
 pub use trash_record::{EarlyTrash, TrashRecord};
 pub use upload_record::{UploadKind, UploadRecord, UploadState};
 pub use video::{

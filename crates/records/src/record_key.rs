@@ -370,6 +370,11 @@ impl RecordKey {
         Self(format!("channel/{owner}/picture"))
     }
 
+    /// The request for an account with this e-mail address.
+    pub fn account_request(address: &str) -> Self {
+        Self(format!("account-request/{}", digest(&[&address.to_ascii_lowercase()])))
+    }
+
     /// Reserves a handle. The key has only its digest, because it outlives the person.
     pub fn handle(handle: &Handle) -> Self {
         Self(format!("handle/{}", digest(&[&handle.to_string()])))

@@ -57,6 +57,16 @@ notice-deletion =
         [one] Die Videos von „{ $collection }“ kommen in einem Tag in den Papierkorb
        *[other] Die Videos von „{ $collection }“ kommen in { $days } Tagen in den Papierkorb
     }
+notice-report =
+    { $count ->
+        [1] Eine Meldung wartet
+       *[other] { $count } Meldungen warten
+    }
+notice-account-request =
+    { $count ->
+        [1] Eine Person bittet um ein Konto
+       *[other] { $count } Personen bitten um ein Konto
+    }
 notice-failed =
     { $count ->
         [1] „{ $video }“ konnte nicht verarbeitet werden

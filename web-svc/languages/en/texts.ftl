@@ -61,6 +61,16 @@ notice-deletion =
         [one] The videos of “{ $collection }” go to the trash in one day
        *[other] The videos of “{ $collection }” go to the trash in { $days } days
     }
+notice-report =
+    { $count ->
+        [1] One report is waiting
+       *[other] { $count } reports are waiting
+    }
+notice-account-request =
+    { $count ->
+        [1] One visitor asks for an account
+       *[other] { $count } visitors ask for an account
+    }
 notice-failed =
     { $count ->
         [1] “{ $video }” could not be processed

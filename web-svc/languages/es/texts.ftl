@@ -57,6 +57,16 @@ notice-deletion =
         [one] Los videos de «{ $collection }» irán a la papelera en un día
        *[other] Los videos de «{ $collection }» irán a la papelera en { $days } días
     }
+notice-report =
+    { $count ->
+        [1] Hay una denuncia pendiente
+       *[other] Hay { $count } denuncias pendientes
+    }
+notice-account-request =
+    { $count ->
+        [1] Una persona solicita una cuenta
+       *[other] { $count } personas solicitan una cuenta
+    }
 notice-failed =
     { $count ->
         [1] No se pudo procesar «{ $video }»

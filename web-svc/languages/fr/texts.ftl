@@ -57,6 +57,16 @@ notice-deletion =
         [one] Les vidéos de « { $collection } » iront à la corbeille dans un jour
        *[other] Les vidéos de « { $collection } » iront à la corbeille dans { $days } jours
     }
+notice-report =
+    { $count ->
+        [1] Un signalement est en attente
+       *[other] { $count } signalements sont en attente
+    }
+notice-account-request =
+    { $count ->
+        [1] Une personne demande un compte
+       *[other] { $count } personnes demandent un compte
+    }
 notice-failed =
     { $count ->
         [1] La vidéo « { $video } » n’a pas pu être traitée

@@ -20,7 +20,7 @@ use crate::{
     },
     messages::{Messages, mail, notices, webhooks},
     operation::{Operations, experience, https::routes::HttpsSite, machines, transfer},
-    teaching::{Teaching, comments, lti, people, statistics},
+    teaching::{Teaching, comments, lti, moderation, people, statistics},
 };
 
 /// The service's name in metrics and logs.
@@ -145,6 +145,7 @@ fn open_routes(app: Option<&Operations>) -> OpenApiRouter {
     let teaching = comments::routes::routes()
         .merge(statistics::routes::routes())
         .merge(lti::routes::routes())
+        .merge(moderation::routes::routes())
         .merge(people::routes::routes());
     let messages = notices::routes::routes().merge(mail::routes::routes()).merge(webhooks::routes::routes());
     OpenApiRouter::with_openapi(base)

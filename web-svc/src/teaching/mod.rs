@@ -2,6 +2,7 @@
 
 pub(crate) mod comments;
 pub mod lti;
+pub(crate) mod moderation;
 pub(crate) mod people;
 pub(crate) mod state;
 pub mod statistics;

@@ -15,6 +15,7 @@ mod newer_records;
 mod public_site;
 mod search;
 pub(crate) mod statistics;
+mod taking_part;
 mod traced_uploads;
 pub(crate) mod tus;
 pub(crate) mod videos;

@@ -17,15 +17,17 @@ pub(crate) enum Counted {
     PasswordLinksOf(UserId),
     /// Administrators have no limit.
     InvitationsBy(UserId),
+    AccountRequestsFrom(ClientAddress),
+    AllAccountRequests,
 }
 
 impl Counted {
     fn max(self) -> u32 {
         match self {
             Self::ResetsOf(_) => 3,
-            Self::ConfirmationsOf(_) | Self::PasswordLinksOf(_) => 5,
+            Self::ConfirmationsOf(_) | Self::PasswordLinksOf(_) | Self::AccountRequestsFrom(_) => 5,
             Self::ResetsFrom(_) => 30,
-            Self::InvitationsBy(_) => 50,
+            Self::InvitationsBy(_) | Self::AllAccountRequests => 50,
         }
     }
 }
@@ -53,7 +55,12 @@ impl MailLimits {
             return Ok(());
         }
         let seconds = u32::try_from(now.duration_until(end).as_secs() + 1).unwrap_or(u32::MAX);
-        let detail = "Too many mails were requested. Try again in an hour.";
+        let detail = match counted {
+            Counted::AccountRequestsFrom(_) | Counted::AllAccountRequests => {
+                "Too many accounts were requested. Try again in an hour."
+            }
+            _ => "Too many mails were requested. Try again in an hour.",
+        };
         Err(ApiError::new(ProblemType::TooManyRequests, detail).with_retry_after_seconds(seconds))
     }
 }

@@ -1,5 +1,6 @@
 //! Creates, changes and removes people.
 
+pub(crate) mod account_requests;
 pub(crate) mod end_access;
 mod named_records;
 pub(crate) mod names;

@@ -37,6 +37,9 @@ impl Accounts {
         if erase_name {
             self.erase_name(user).await?;
         }
+        if let Some(address) = &user.email {
+            self.journal().commit(Change::new().delete(RecordKey::account_request(address), Expect::Anything)).await?;
+        }
         users::delete(self, user.id).await?;
         let name = (!erase_name).then(|| AuditDetail::new(&user.name));
         self.audit(caller, "DELETE", &route::USER.replace("{id}", &user.id.to_string()), None, name.as_ref()).await;

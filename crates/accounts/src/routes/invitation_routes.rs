@@ -56,7 +56,7 @@ const LEADER_USES_MAX: u32 = 100;
 /// The number of conflicts that an acceptance survives, in addition to one for each use of the invitation.
 const OTHER_CONFLICTS_MAX: u32 = 8;
 
-fn view(accounts: &Accounts, headers: &HeaderMap, record: &InvitationRecord) -> Invitation {
+pub(super) fn view(accounts: &Accounts, headers: &HeaderMap, record: &InvitationRecord) -> Invitation {
     Invitation {
         id: record.id,
         url: accounts.page_address(headers, &record.path()),
@@ -165,6 +165,23 @@ pub(super) async fn create_invitation(
     headers: HeaderMap,
     Json(new): Json<NewInvitation>,
 ) -> Result<Response, ApiError> {
+    let record = invite(&accounts, &authority, &identity, new, Change::new()).await?;
+    let invitation = Json(view(&accounts, &headers, &record));
+    if record.appointment.is_some() {
+        accounts.note(&identity, of_leader("group-invitation-created", ActivityKind::InvitationCreated, &record)).await;
+        return Ok((StatusCode::CREATED, Extension(Unaudited), invitation).into_response());
+    }
+    Ok((StatusCode::CREATED, Extension(AuditDetail::new(&record.role)), invitation).into_response())
+}
+
+/// Creates an invitation, and commits `change` with it.
+pub(super) async fn invite(
+    accounts: &Accounts,
+    authority: &GroupAuthority,
+    identity: &Identity,
+    new: NewInvitation,
+    change: Change,
+) -> Result<InvitationRecord, ApiError> {
     let now = accounts.now();
     let expires_at = new.expires_at.unwrap_or(now + VALID_FOR);
     if expires_at <= now || expires_at > now + VALID_FOR_MAX {
@@ -184,9 +201,9 @@ pub(super) async fn create_invitation(
         }
     }
     let groups = accounts.meant_groups(&new.groups, &[]).await?;
-    let appointment = appointment_for(&accounts, &authority, &new, &groups).await?;
+    let appointment = appointment_for(accounts, authority, &new, &groups).await?;
     if let Some(address) = &new.email {
-        check_mail(&accounts, &identity, address).await?;
+        check_mail(accounts, identity, address).await?;
     }
     let record = InvitationRecord {
         v: 1,
@@ -204,7 +221,7 @@ pub(super) async fn create_invitation(
         rest: UnknownFields::new(),
     };
     let open = accounts.store().list::<InvitationRecord>("invitation/", INVITATIONS_MAX).await?;
-    let mut change = Change::new().put(RecordKey::invitation(record.id), Expect::Absent, &record)?;
+    let mut change = change.put(RecordKey::invitation(record.id), Expect::Absent, &record)?;
     let expired: Vec<_> = open.iter().filter(|(_, record)| record.value.expires_at <= now).collect();
     let max = INVITATIONS_MAX as usize;
     links::check_limit(open.len(), max, !expired.is_empty(), "open invitations", "Withdraw some first.")?;
@@ -215,12 +232,7 @@ pub(super) async fn create_invitation(
         change = change.with_message(&Letter::Invitation { id: record.id }.record(accounts.now()))?;
     }
     accounts.journal().commit(change).await?;
-    let invitation = Json(view(&accounts, &headers, &record));
-    if record.appointment.is_some() {
-        accounts.note(&identity, of_leader("group-invitation-created", ActivityKind::InvitationCreated, &record)).await;
-        return Ok((StatusCode::CREATED, Extension(Unaudited), invitation).into_response());
-    }
-    Ok((StatusCode::CREATED, Extension(AuditDetail::new(&record.role)), invitation).into_response())
+    Ok(record)
 }
 
 /// Parameters of a request for an invitation.

@@ -8,6 +8,7 @@ pub(crate) mod invitation_routes;
 mod leader_routes;
 mod list_routes;
 mod provider_routes;
+mod request_routes;
 mod session_routes;
 mod token_routes;
 mod user_routes;
@@ -59,6 +60,9 @@ pub fn routes() -> OpenApiRouter<Accounts> {
             invitation_routes::accept_invitation,
             invitation_routes::delete_invitation
         ))
+        .routes(routes!(request_routes::list, request_routes::create))
+        .routes(routes!(request_routes::approve))
+        .routes(routes!(request_routes::decline))
         .routes(routes!(token_routes::list_tokens, token_routes::create_token))
         .routes(routes!(token_routes::delete_token))
         .routes(routes!(activity_routes::list_activity))

@@ -52,6 +52,9 @@ pub struct Comment {
     pub reply_to: Option<CommentId>,
     /// True if only the managers and the author of the thread read it, and for feedback the sender of the hand-in.
     pub private: bool,
+    /// True if its author has agreed that visitors without an account read it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub public: bool,
     /// True if the moment of its thread was cut out or replaced. Only managers get such comments. A new file does not
     /// hide the feedback on a hand-in.
     pub hidden: bool,
@@ -83,6 +86,9 @@ pub struct Discussion {
     pub can_manage: bool,
     /// True if all new comments of the caller are private, as on a hand-in before its release.
     pub only_private: bool,
+    /// True if visitors without an account read its public comments.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub public: bool,
 }
 
 /// A place on the timeline that has comments.
@@ -159,6 +165,10 @@ pub struct NewComment {
     /// True if only you and the managers may read it. The sender of a hand-in also reads the private comments of managers.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub private: bool,
+    /// True if you agree that visitors read it, with your name. It counts only in a public discussion, and for a reply only in a
+    /// public thread.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub public: bool,
 }
 
 /// Changes to a comment. Absent fields stay unchanged.

@@ -73,11 +73,13 @@ pub enum Feature {
     LowLatency,
     /// The public names of people.
     Channels,
+    /// Likes, reports, and requests for accounts.
+    TakingPart,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 35] = [
+    pub const ALL: [Self; 36] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -113,6 +115,7 @@ impl Feature {
         Self::CheapUploads,
         Self::LowLatency,
         Self::Channels,
+        Self::TakingPart,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -153,6 +156,7 @@ impl Feature {
             Self::CheapUploads => "cheap-uploads",
             Self::LowLatency => "low-latency",
             Self::Channels => "channels",
+            Self::TakingPart => "taking-part",
         }
     }
 
@@ -193,6 +197,7 @@ impl Feature {
             Self::WholeRecordings => "stretch parts of a video, and leave out channels of its sound",
             Self::CheapUploads => "serve broken segments of copied videos, and stall videos that wait for viewers",
             Self::LowLatency => "write and list their segments with a wrong length",
+            Self::TakingPart => "keep the likes, the reports and the requests of removed people",
             Self::Channels => "keep the channels of removed people, and put videos into the channel of a new owner",
         }
     }
@@ -235,6 +240,7 @@ impl Feature {
             Self::CheapUploads => "Storing copies once, and encoding videos when they are watched",
             Self::LowLatency => "Giving streams a low latency",
             Self::Channels => "Creating channels",
+            Self::TakingPart => "Allowing likes, reports or requests for accounts",
         }
     }
 }

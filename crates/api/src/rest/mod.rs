@@ -37,6 +37,7 @@ pub mod statistics;
 pub mod storage;
 pub mod stream;
 pub mod table_import;
+pub mod taking_part;
 pub mod transcription;
 pub mod upload;
 pub mod video;

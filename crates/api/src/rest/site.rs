@@ -78,6 +78,21 @@ pub struct Site {
     #[serde(default)]
     #[schema(required)]
     pub show_views: bool,
+    /// True if the pages show only the logo, because it contains the name.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub hide_name: bool,
+    /// True if the managers of a video can let visitors read its comments.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_public_comments: bool,
+    /// True if visitors can ask for an account.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_account_requests: bool,
+    /// True if people with an account can like videos.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_likes: bool,
+    /// True if people with an account can report videos and comments to the administrators.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_reports: bool,
 }
 
 /// Servers without the field do not turn search engines away.
@@ -163,6 +178,26 @@ pub struct SitePatch {
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
     #[schema(value_type = Option<bool>)]
     pub show_views: Option<Option<bool>>,
+    /// True if the pages show only the logo, because it contains the name. The default is false.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<bool>)]
+    pub hide_name: Option<Option<bool>>,
+    /// True if the managers of a video can let visitors read its comments. The default is false.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<bool>)]
+    pub allow_public_comments: Option<Option<bool>>,
+    /// True if visitors can ask for an account. The default is false.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<bool>)]
+    pub allow_account_requests: Option<Option<bool>>,
+    /// True if people with an account can like videos. The default is false.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<bool>)]
+    pub allow_likes: Option<Option<bool>>,
+    /// True if people with an account can report videos and comments to the administrators. The default is false.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+    #[schema(value_type = Option<bool>)]
+    pub allow_reports: Option<Option<bool>>,
 }
 
 /// The steps that follow the setup, as the web service that answers sees them.

@@ -89,6 +89,9 @@ impl References {
             | Kind::Session
             | Kind::Channel
             | Kind::Handle
+            | Kind::Like
+            | Kind::Report
+            | Kind::AccountRequest
             | Kind::Signature
             | Kind::WrongPasswords
             | Kind::Activity

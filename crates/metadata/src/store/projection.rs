@@ -59,8 +59,8 @@ impl Listed {
             Statistics => Some(Self::Counters),
             Plan | Track | Renditions | History | Upload | Trash | Link | Entries | Instructions | Saved | UserName
             | Identity | Group | Position | Invitation | Token | Session | Signature | WrongPasswords | Activity
-            | Handle | Attendance | Stream | YearEnd | Webhook | Lti | Launch | Grade | Access | Site | Cluster
-            | Worker | BackupFile | BackupTask | Unknown => None,
+            | Handle | Like | Report | AccountRequest | Attendance | Stream | YearEnd | Webhook | Lti | Launch
+            | Grade | Access | Site | Cluster | Worker | BackupFile | BackupTask | Unknown => None,
         }
     }
 }

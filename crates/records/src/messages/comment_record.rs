@@ -59,6 +59,9 @@ pub struct CommentRecord {
     pub sender: Option<UserId>,
     #[serde(default, skip_serializing_if = "Not::not")]
     pub private: bool,
+    /// True if its author has agreed that visitors read it.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub public: bool,
     #[serde(default, skip_serializing_if = "Not::not")]
     pub by_manager: bool,
     #[serde(default, skip_serializing_if = "Not::not")]
@@ -88,6 +91,7 @@ impl CommentRecord {
             file: None,
             sender: None,
             private: false,
+            public: false,
             by_manager: false,
             edited: false,
             pinned: false,

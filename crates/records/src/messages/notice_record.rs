@@ -76,6 +76,8 @@ pub enum NoticeKind {
     Assignment,
     AssignmentDue,
     AssignmentReminder,
+    Report,
+    AccountRequest,
     /// A kind that only a newer version knows.
     #[serde(other)]
     Unknown,

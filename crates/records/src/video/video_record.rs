@@ -24,6 +24,7 @@ pub const PART_BYTES: u64 = HASHED_PART_BYTES;
 /// The record of a video.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self")]
+#[expect(clippy::struct_excessive_bools, reason = "the switches of a video are independent")]
 pub struct VideoRecord {
     /// The version of this shape.
     pub v: u32,
@@ -48,6 +49,9 @@ pub struct VideoRecord {
     /// True if all its discussions are on.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_comments: bool,
+    /// True if visitors read the comments that were written for them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub public_comments: bool,
     /// The links with which people without an account can watch it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub links: Vec<LinkRecord>,
@@ -318,6 +322,7 @@ impl VideoRecord {
             access: VideoAccess { owner, ..VideoAccess::default() },
             downloads_off: false,
             allow_comments: false,
+            public_comments: false,
             links: Vec::new(),
             collection: None,
             loans: Vec::new(),

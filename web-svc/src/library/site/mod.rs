@@ -55,6 +55,11 @@ pub(crate) async fn edit(app: &Library, patch: &SitePatch) -> Result<Changed, Ap
     if patch.second_factor_roles.iter().flatten().any(|roles| !roles.is_empty()) {
         app.membership.require(Feature::SecondFactor)?;
     }
+    let taking_part =
+        [patch.allow_public_comments, patch.allow_account_requests, patch.allow_likes, patch.allow_reports];
+    if taking_part.contains(&Some(Some(true))) {
+        app.membership.require(Feature::TakingPart)?;
+    }
     decide(&*app.journal, || async {
         let (front_page_settings, others) = front_page::with_patch(&app.store, patch).await?;
         let (mut changed, change) = rewritten(app, |record| Ok(record.apply(patch)?), others).await?;
@@ -105,6 +110,11 @@ fn differences(before: &Site, after: &Site) -> Vec<&'static str> {
         ("allow_channels", before.allow_channels != after.allow_channels),
         ("allow_indexing", before.allow_indexing != after.allow_indexing),
         ("show_views", before.show_views != after.show_views),
+        ("hide_name", before.hide_name != after.hide_name),
+        ("allow_public_comments", before.allow_public_comments != after.allow_public_comments),
+        ("allow_account_requests", before.allow_account_requests != after.allow_account_requests),
+        ("allow_likes", before.allow_likes != after.allow_likes),
+        ("allow_reports", before.allow_reports != after.allow_reports),
     ];
     settings.into_iter().filter_map(|(name, differs)| differs.then_some(name)).collect()
 }

@@ -60,6 +60,17 @@ pub(super) struct SettingsRecord {
     allow_indexing: Value,
     #[serde(skip_serializing_if = "Value::is_null")]
     show_views: Value,
+    #[serde(skip_serializing_if = "Value::is_null")]
+    hide_name: Value,
+    #[serde(skip_serializing_if = "Value::is_null")]
+    allow_public_comments: Value,
+    /// `triton_accounts` reads this field, too.
+    #[serde(skip_serializing_if = "Value::is_null")]
+    allow_account_requests: Value,
+    #[serde(skip_serializing_if = "Value::is_null")]
+    allow_likes: Value,
+    #[serde(skip_serializing_if = "Value::is_null")]
+    allow_reports: Value,
     #[serde(flatten)]
     rest: UnknownFields,
 }
@@ -97,6 +108,11 @@ impl SettingsRecord {
             allow_channels: self.allow_channels.is_null() || self.allow_channels == true,
             allow_indexing: self.allow_indexing.is_null() || self.allow_indexing == true,
             show_views: self.show_views == true,
+            hide_name: self.hide_name == true,
+            allow_public_comments: self.allow_public_comments == true,
+            allow_account_requests: self.allow_account_requests == true,
+            allow_likes: self.allow_likes == true,
+            allow_reports: self.allow_reports == true,
         }
     }
 
@@ -126,6 +142,11 @@ impl SettingsRecord {
             (&mut self.allow_channels, patch.allow_channels),
             (&mut self.allow_indexing, patch.allow_indexing),
             (&mut self.show_views, patch.show_views),
+            (&mut self.hide_name, patch.hide_name),
+            (&mut self.allow_public_comments, patch.allow_public_comments),
+            (&mut self.allow_account_requests, patch.allow_account_requests),
+            (&mut self.allow_likes, patch.allow_likes),
+            (&mut self.allow_reports, patch.allow_reports),
         ] {
             if let Some(is_on) = chosen {
                 *stored = is_on.into();

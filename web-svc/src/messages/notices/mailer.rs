@@ -140,14 +140,14 @@ impl Round {
     /// A reminder has a mail of its own.
     fn kinds(self) -> Vec<NoticeKind> {
         use NoticeKind::{
-            Assignment, AssignmentDue, Broadcast, Deletion, Due, Failed, Feedback, HandIn, NewVideo, Question, Reply,
-            Shared, Warning,
+            AccountRequest, Assignment, AssignmentDue, Broadcast, Deletion, Due, Failed, Feedback, HandIn, NewVideo,
+            Question, Reply, Report, Shared, Warning,
         };
         match self {
             Self::Urgent => {
                 vec![Broadcast, Question, Reply, Feedback, Due, Assignment, AssignmentDue, Deletion, Warning]
             }
-            Self::Videos => vec![NewVideo, Shared, HandIn, Failed],
+            Self::Videos => vec![NewVideo, Shared, HandIn, Failed, Report, AccountRequest],
             Self::Daily => [Self::Urgent.kinds(), Self::Videos.kinds()].concat(),
         }
     }

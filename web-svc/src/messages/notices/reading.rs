@@ -23,7 +23,7 @@ use crate::{
     base::catalogue::Catalogue,
     library::{channels, collections::entries, links::hand_ins},
     messages::Messages,
-    teaching::{comments, statistics::attendance::own_progress},
+    teaching::{comments, moderation, statistics::attendance::own_progress},
 };
 
 /// The number of videos and comments that one list looks at.
@@ -177,6 +177,9 @@ impl List<'_> {
         entry: &NoticeEntry,
         video: Option<VideoId>,
     ) -> Result<Option<(NoticeKind, Notice)>, ApiError> {
+        if matches!(entry.kind, NoticeKind::Report | NoticeKind::AccountRequest) {
+            return Ok(self.of_moderation(entry).await?.map(|notice| (entry.kind, notice)));
+        }
         let mut collection = None;
         if let Some(id) = entry.collection {
             collection = self.collection(id).await?;
@@ -247,6 +250,16 @@ impl List<'_> {
         let channel = channels::of_owner(self.app, is_found.then_some(owner)).await?;
         let followed = channel.filter(|channel| self.saved.follows.iter().any(|follow| follow.is_of(channel)));
         Ok(followed.map(|channel| channel.view()))
+    }
+
+    /// One notice counts all reports, or all requests for accounts, that are still open.
+    async fn of_moderation(&self, entry: &NoticeEntry) -> Result<Option<Notice>, ApiError> {
+        let count = match entry.kind {
+            _ if !self.caller.is_admin() => 0,
+            NoticeKind::Report => moderation::open_reports(self.app).await?.len(),
+            _ => self.app.accounts.account_requests().await?.len(),
+        };
+        Ok((count > 0).then(|| Notice { count, ..texts::blank(entry, None) }))
     }
 
     /// The notices of an assignment last while the caller can hand in, and has not done so.

@@ -40,6 +40,7 @@ pub(super) fn path(kind: NoticeKind, notice: &Notice) -> String {
         _ if notice.assignment.is_some() && notice.count == 1 => notice.path.clone(),
         (_, Some(collection)) => format!("/c/{collection}"),
         _ if kind == NoticeKind::Warning => "/machines".to_owned(),
+        _ if matches!(kind, NoticeKind::Report | NoticeKind::AccountRequest) => "/moderation".to_owned(),
         _ if kind == NoticeKind::Failed => "/studio".to_owned(),
         _ => notice.channel.as_ref().map_or_else(|| "/videos".to_owned(), ChannelName::page_path),
     }
@@ -62,6 +63,8 @@ pub(super) fn sentence(kind: NoticeKind, notice: &Notice, catalogue: &Catalogue,
         NoticeKind::Assignment => "notice-assignment",
         NoticeKind::AssignmentDue => "notice-assignment-due",
         NoticeKind::AssignmentReminder => "notice-assignment-reminder",
+        NoticeKind::Report => "notice-report",
+        NoticeKind::AccountRequest => "notice-account-request",
         NoticeKind::Warning | NoticeKind::Unknown => "notice-warning",
     };
     let by = notice.by.clone().unwrap_or_else(|| catalogue.text("notice-somebody", &[]));

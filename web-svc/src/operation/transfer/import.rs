@@ -180,6 +180,9 @@ fn is_of_assignments(record: &MetadataRecord) -> bool {
 
 /// The newest feature that a record needs.
 pub(crate) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
+    if matches!(RecordKind::of(&record.key), RecordKind::Like | RecordKind::Report | RecordKind::AccountRequest) {
+        return Some(Feature::TakingPart);
+    }
     if RecordKind::of(&record.key) == RecordKind::Channel {
         return Some(Feature::Channels);
     }

@@ -5,6 +5,7 @@ use std::collections::HashSet;
 
 use serde::de::DeserializeOwned;
 use triton_accounts::records::UserRecord;
+use triton_api::rest::taking_part::MESSAGE_CHARS_MAX;
 use triton_api::{
     Generation, RecordKind, VideoId,
     rest::{
@@ -23,8 +24,8 @@ use triton_media::{EarlyPiece, Plan};
 use triton_metadata::store::{Store, StoreError};
 use triton_records::{
     BroadcastRecord, ChannelRecord, CollectionRecord, CommentRecord, Deflated, EntriesRecord, InstructionsRecord,
-    JobRecord, RENDITIONS_MAX, RecordKey, RenditionsRecord, StreamRecord, TrackRecord, TrashRecord, UploadRecord,
-    VideoRecord,
+    JobRecord, RENDITIONS_MAX, RecordKey, RenditionsRecord, ReportRecord, StreamRecord, TrackRecord, TrashRecord,
+    UploadRecord, VideoRecord,
 };
 
 use crate::{
@@ -96,6 +97,7 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
             at_most(comment.text.chars().count(), COMMENT_CHARS_MAX)?;
             at_most(comment.at_ms.max(comment.live_at_ms).unwrap_or(0), 2 * MOMENT_MS_MAX)
         }),
+        Kind::Report => read(json, |report: ReportRecord| at_most(report.message.chars().count(), MESSAGE_CHARS_MAX)),
         Kind::Upload => read(json, |upload: UploadRecord| check_upload(key, &upload)),
         Kind::Trash => read(json, |trash: TrashRecord| {
             let is_own = key.as_str().starts_with(&RecordKey::trash_prefix(trash.video_id));
@@ -104,6 +106,8 @@ pub(super) fn check(key: &RecordKey, json: &str) -> Result<(), &'static str> {
         Kind::Link
         | Kind::UserName
         | Kind::Handle
+        | Kind::Like
+        | Kind::AccountRequest
         | Kind::Identity
         | Kind::Group
         | Kind::YearEnd

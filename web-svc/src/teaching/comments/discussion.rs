@@ -12,9 +12,12 @@ use triton_records::{
     CollectionRecord, CommentRecord, DiscussionId, EntriesRecord, RecordKey, VideoCollections, VideoRecord,
 };
 
-use crate::teaching::Teaching;
+use crate::{library::site, teaching::Teaching};
 
-/// A caller who is signed in, at a video that they may watch or have handed in.
+/// Stands for a reader without an account. No person has this id.
+const VISITOR: UserId = UserId::from_bytes([u8::MAX; 16]);
+
+/// A caller at a video that they may watch or have handed in.
 pub(super) struct Visit<'a> {
     pub(super) app: &'a Teaching,
     pub(super) caller: &'a Identity,
@@ -24,6 +27,8 @@ pub(super) struct Visit<'a> {
     is_sender: bool,
     /// False for a sender who only reads their feedback.
     watches: bool,
+    /// True if the video and the site show comments to visitors.
+    admits_visitors: bool,
 }
 
 /// A discussion in which the caller takes part.
@@ -67,7 +72,55 @@ impl<'a> Visit<'a> {
     ) -> Result<Self, ApiError> {
         let is_sender = gets_feedback(caller, video);
         let watches = !is_sender || is_visible(caller, video, collections, app.now());
-        Ok(Self { app, caller, person: reader_id(caller)?, video, collections, is_sender, watches })
+        Ok(Self {
+            app,
+            caller,
+            person: reader_id(caller)?,
+            video,
+            collections,
+            is_sender,
+            watches,
+            admits_visitors: false,
+        })
+    }
+
+    /// Like [`Self::new`], and knows of public comments. A visitor without an account gets only those.
+    pub(super) async fn with_visitors(
+        app: &'a Teaching,
+        caller: &'a Identity,
+        video: &'a VideoRecord,
+        collections: &'a VideoCollections,
+    ) -> Result<Self, ApiError> {
+        let admits_visitors = video.public_comments && site::read(&app.store).await?.allow_public_comments;
+        if admits_visitors && matches!(caller, Identity::Anonymous { .. }) {
+            return Ok(Self {
+                app,
+                caller,
+                person: VISITOR,
+                video,
+                collections,
+                is_sender: false,
+                watches: true,
+                admits_visitors,
+            });
+        }
+        Ok(Self { admits_visitors, ..Self::new(app, caller, video, collections)? })
+    }
+
+    /// Refuses a visitor, who can only read.
+    pub(super) fn require_account(&self) -> Result<(), ApiError> {
+        reader_id(self.caller).map(drop)
+    }
+
+    /// Returns true if visitors read the public comments of this discussion.
+    pub(super) fn is_public(&self, discussion: &Discussion) -> bool {
+        let (home, now) = (self.collections.home.as_ref(), self.app.now());
+        self.admits_visitors
+            // The managers of the video do not decide for other people's collections.
+            && discussion.id.collection_id.is_none_or(|id| Some(id) == self.video.collection)
+            && !self.is_only_private(discussion)
+            && is_visible(&Identity::ANYBODY, self.video, self.collections, now)
+            && may_discuss(&Identity::ANYBODY, self.video, home, discussion.collection.as_ref(), now)
     }
 
     /// The discussion that a request names, or else the default one.
@@ -146,6 +199,7 @@ impl<'a> Visit<'a> {
             enabled: discussion.is_enabled,
             can_manage: discussion.is_managed(),
             only_private: self.is_only_private(discussion),
+            public: self.is_public(discussion),
         }
     }
 
@@ -166,14 +220,15 @@ impl<'a> Visit<'a> {
     /// The discussion of the home, of a borrower, or of a collection with a shortcut.
     fn within(&self, collection: &CollectionRecord) -> Option<Discussion> {
         let (caller, video) = (self.caller, self.video);
-        let is_in_audience = self.watches
-            && may_discuss(caller, video, self.collections.home.as_ref(), Some(collection), self.app.now());
         let is_home = video.collection == Some(collection.id);
+        let is_in_audience = self.watches
+            && (is_home || self.person != VISITOR)
+            && may_discuss(caller, video, self.collections.home.as_ref(), Some(collection), self.app.now());
         let is_sender = is_home && self.is_sender;
         let manages = self.watches && may_collection(caller, Action::Manage, collection, self.app.now());
         let is_allowed = video.allow_comments || collection.allow_comments;
         let is_only_for_feedback = !is_allowed && is_home && video.hand_in.is_some() && (manages || is_sender);
-        let access = access(manages, is_in_audience && !is_only_for_feedback, is_sender)?;
+        let access = self.access(manages, is_in_audience && !is_only_for_feedback, is_sender)?;
         Some(Discussion {
             id: DiscussionId { video_id: video.id, collection_id: Some(collection.id) },
             collection: Some(collection.clone()),
@@ -192,17 +247,18 @@ impl<'a> Visit<'a> {
         Some(Discussion {
             id: DiscussionId { video_id: self.video.id, collection_id: None },
             collection: None,
-            access: access(manages, is_in_audience && !is_only_for_feedback, self.is_sender)?,
+            access: self.access(manages, is_in_audience && !is_only_for_feedback, self.is_sender)?,
             is_enabled: self.video.allow_comments || is_only_for_feedback,
             is_only_for_feedback,
             is_known: true,
         })
     }
-}
 
-fn access(manages: bool, is_in_audience: bool, is_sender: bool) -> Option<ThreadAccess> {
-    let all = [(manages, ThreadAccess::All), (is_in_audience, ThreadAccess::Audience), (is_sender, ThreadAccess::Own)];
-    all.into_iter().find_map(|(holds, access)| holds.then_some(access))
+    fn access(&self, manages: bool, is_in_audience: bool, is_sender: bool) -> Option<ThreadAccess> {
+        let of_audience = if self.person == VISITOR { ThreadAccess::Public } else { ThreadAccess::Audience };
+        let all = [(manages, ThreadAccess::All), (is_in_audience, of_audience), (is_sender, ThreadAccess::Own)];
+        all.into_iter().find_map(|(holds, access)| holds.then_some(access))
+    }
 }
 
 /// The person who reads comments. Operators act as the built-in administrator.

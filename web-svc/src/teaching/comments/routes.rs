@@ -54,7 +54,8 @@ struct CommentPath {
 /// Each collection has its own discussion of a video, and so does the video's own audience. The list is empty while comments
 /// are off. To follow a broadcast, ask for the first page every second, with the last `ETag` in `If-None-Match`.
 ///
-/// The sender of a hand-in gets its feedback even if they can no longer watch it.
+/// The sender of a hand-in gets its feedback even if they can no longer watch it. If the video has `public_comments`, visitors get
+/// the comments that were written for them.
 #[utoipa::path(
     get, path = route::COMMENTS, tag = "videos", operation_id = "listComments",
     params(("id" = VideoId, Path, description = "The id of the video."), CommentQuery),
@@ -62,7 +63,7 @@ struct CommentPath {
         (status = 200, description = "One page of threads.", body = CommentPage,
          headers(("etag" = String, description = "The version of this page for this caller."))),
         (status = 304, description = "The page has not changed."),
-        (status = 401, description = "Nobody is signed in."),
+        (status = 401, description = "Nobody is signed in, and the comments are not public."),
         (status = 404, description = "The video or the discussion does not exist."),
     )
 )]
@@ -72,9 +73,11 @@ async fn list(
     query: Result<Query<CommentQuery>, ApiError>,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
-    let visit = Visit::new(&app, &caller, &video.value, &collections)?;
+    let visit = Visit::with_visitors(&app, &caller, &video.value, &collections).await?;
     let known = headers.get(IF_NONE_MATCH).and_then(|tags| tags.to_str().ok());
-    let parts = Box::pin(pages::read(&visit, &query?.0, known.is_some().then_some(video.revision))).await?;
+    // Visitors are many, and all read the same threads.
+    let is_shared = known.is_some() || matches!(caller, Identity::Anonymous { .. });
+    let parts = Box::pin(pages::read(&visit, &query?.0, is_shared.then_some(video.revision))).await?;
     let digest = parts.digest(&visit, video.revision);
     let etag = [(ETAG, format!("W/\"{digest}\""))];
     // Some proxies that compress add a suffix to the tag.
@@ -108,7 +111,8 @@ async fn create(
     version: Result<Query<VersionQuery>, ApiError>,
     new: Result<Json<NewComment>, ApiError>,
 ) -> Result<impl IntoResponse, ApiError> {
-    let visit = Visit::new(&app, &caller, &video.value, &collections)?;
+    let visit = Visit::with_visitors(&app, &caller, &video.value, &collections).await?;
+    visit.require_account()?;
     let comment = Box::pin(writing::create(&visit, &new?.0, version?.0.generation)).await?;
     let location = route::COMMENT.replace("{id}", &video.value.id.to_string());
     Ok((StatusCode::CREATED, [(LOCATION, location.replace("{comment_id}", &comment.id.to_string()))], Json(comment)))
@@ -135,7 +139,8 @@ async fn edit(
     Path(CommentPath { comment_id }): Path<CommentPath>,
     patch: Result<Json<CommentPatch>, ApiError>,
 ) -> Result<Json<Comment>, ApiError> {
-    let visit = Visit::new(&app, &caller, &video.value, &collections)?;
+    let visit = Visit::with_visitors(&app, &caller, &video.value, &collections).await?;
+    visit.require_account()?;
     Box::pin(writing::edit(&visit, comment_id, &patch?.0)).await.map(Json)
 }
 
@@ -176,7 +181,8 @@ async fn edit_discussion(
     Authorized { video, collections, caller, .. }: Authorized<Watch>,
     patch: Result<Json<DiscussionPatch>, ApiError>,
 ) -> Result<Json<CommentPage>, ApiError> {
-    let visit = Visit::new(&app, &caller, &video.value, &collections)?;
+    let visit = Visit::with_visitors(&app, &caller, &video.value, &collections).await?;
+    visit.require_account()?;
     let patch = patch?.0;
     Box::pin(writing::set_closed(&visit, patch)).await?;
     let query = CommentQuery { collection: patch.collection, own: patch.own, ..CommentQuery::default() };

@@ -78,7 +78,7 @@ impl SharedThreads {
         let versioned = (discussion.id, version);
         let is_personal = match discussion.access {
             _ if visit.reader(discussion).gets_feedback => true,
-            ThreadAccess::All => false,
+            ThreadAccess::All | ThreadAccess::Public => false,
             ThreadAccess::Own => true,
             ThreadAccess::Audience => {
                 let people = async { store.people_in_private_threads(discussion.id).await.map(Arc::new) };

@@ -1,4 +1,4 @@
-//! Deletes the comments of deleted videos, collections, people and threads.
+//! Deletes the comments of deleted videos, collections, people and threads, and the likes of deleted videos.
 //!
 //! They are too many for the change that deletes their owner, and nobody can read them after it. Each round looks at all
 //! comments, so it also finishes the work of a leader that has crashed.
@@ -76,15 +76,17 @@ async fn round(app: &Teaching) -> Result<bool, ApiError> {
     }
     let (discussions, comments) =
         (app.store.lost_discussions().await?, app.store.lost_comments(COMMENTS_PER_ROUND).await?);
+    let likes = app.store.lost_likes(COMMENTS_PER_ROUND).await?;
     // An import may have begun during the search.
     if app.store.is_receiving_records().await? {
         return Ok(true);
     }
     delete(app, &comments).await?;
+    delete(app, &likes).await?;
     for discussion in discussions {
         delete(app, &app.store.discussion_records(discussion).await?).await?;
     }
-    Ok(!comments.is_empty())
+    Ok(!comments.is_empty() || !likes.is_empty())
 }
 
 /// Deletes the comments of a collection that stays. Its closed discussions stay closed.

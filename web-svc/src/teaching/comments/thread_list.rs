@@ -7,7 +7,7 @@ use triton_api::{
         comment::{Comment, CommentMark},
     },
 };
-use triton_metadata::store::{ListedComment, StoreError};
+use triton_metadata::store::{ListedComment, StoreError, ThreadAccess};
 use triton_records::{CommentRecord, VideoRecord};
 
 use super::discussion::{Discussion, Visit};
@@ -49,7 +49,8 @@ impl ThreadList {
         firsts.truncate(window.limit as usize);
         let threads = with_replies(visit, discussion, firsts).await?;
         let has_more = threads.len() < count;
-        let marks = if window.after.is_none() && count > 0 { marks(visit, discussion).await? } else { Vec::new() };
+        let has_marks = window.after.is_none() && count > 0 && discussion.access != ThreadAccess::Public;
+        let marks = if has_marks { marks(visit, discussion).await? } else { Vec::new() };
         let content = format!("{threads:?} {has_more} {marks:?}");
         Ok(Self { threads, has_more, marks, digest: blake3::hash(content.as_bytes()).into(), bytes: content.len() })
     }
@@ -88,6 +89,7 @@ pub(super) fn view(video: &VideoRecord, reader: UserId, comment: &ListedComment,
         at_ms: record.shown_moment(video),
         reply_to: record.reply_to,
         private: thread.private,
+        public: record.public,
         hidden: thread.at_ms.is_some()
             && thread.shown_moment(video).is_none()
             && !is_on_replaced_hand_in(video, thread),
@@ -115,7 +117,9 @@ async fn with_replies(
     let incomplete = replies.get(PAGE_REPLIES_MAX as usize).and_then(|reply| reply.record.reply_to);
     let count = ids.iter().position(|id| Some(*id) == incomplete).map_or(ids.len(), |count| count.max(1));
     let whole = |first: ListedComment| {
-        let replies = replies.iter().filter(|reply| reply.record.reply_to == Some(first.id)).cloned().collect();
+        let is_read = |reply: &&ListedComment| reply.record.public || discussion.access != ThreadAccess::Public;
+        let replies =
+            replies.iter().filter(|reply| reply.record.reply_to == Some(first.id)).filter(is_read).cloned().collect();
         Thread { first, replies }
     };
     Ok(firsts.into_iter().take(count).map(whole).collect())

@@ -41,15 +41,16 @@ pub(super) async fn create(
 ) -> Result<Comment, ApiError> {
     require_writing(visit.caller)?;
     let (id, text) = (CommentId::generate(), checked_text(&new.text)?);
-    let discussion = match new.reply_to {
-        Some(thread) => find(visit, thread).await?.discussion,
-        None => visit.choose(new.collection, new.own).await?,
+    let (discussion, is_thread_public) = match new.reply_to {
+        Some(thread) => find(visit, thread).await.map(|found| (found.discussion, found.thread.record.public))?,
+        None => (visit.choose(new.collection, new.own).await?, !new.private),
     };
     require_open(visit, &discussion).await?;
     require_room(visit, &discussion).await?;
     visit.app.membership.require(Feature::Comments)?;
     let mut record = CommentRecord::new(discussion.id, visit.person, text, visit.app.now());
     (record.reply_to, record.by_manager) = (new.reply_to, discussion.is_managed());
+    record.public = new.public && is_thread_public && visit.is_public(&discussion);
     if new.reply_to.is_none() {
         begin_thread(visit, &discussion, new, generation, &mut record).await?;
     }
@@ -215,6 +216,8 @@ pub(super) async fn edit(visit: &Visit<'_>, id: CommentId, patch: &CommentPatch)
         let before = record.clone();
         if let Some(text) = text.clone().filter(|text| *text != before.text) {
             (record.text, record.edited) = (text, true);
+            // Without the notice, the author does not expect that visitors will read the new text later.
+            record.public &= visit.is_public(&discussion);
         }
         (record.pinned, record.answered) =
             (patch.pinned.unwrap_or(record.pinned), patch.answered.unwrap_or(record.answered));
@@ -230,24 +233,35 @@ pub(super) async fn edit(visit: &Visit<'_>, id: CommentId, patch: &CommentPatch)
 /// Deletes a comment with its replies. The sweep finds a reply that arrives at the same moment.
 pub(super) async fn delete(visit: &Visit<'_>, id: CommentId) -> Result<(), ApiError> {
     require_writing(visit.caller)?;
-    let Found { discussion, comment, .. } = find(visit, id).await?;
-    let (app, author) = (visit.app, comment.value.author);
-    if author != visit.person {
-        require_managing(visit, &discussion)?;
-    }
-    let replies = app.store.replies(discussion.id.video_id, &[id], REPLIES_MAX).await?;
+    let comment = find_deletable(visit, id).await?;
+    let (app, author) = (visit.app, comment.author);
+    let replies = app.store.replies(comment.video_id, &[id], REPLIES_MAX).await?;
     // The notices go too, so that writing and deleting cannot push others out of a teacher's list.
     for key_of in [NoticeRecord::key_of_comment, CommentRecord::key] {
         let keys = replies.iter().map(|reply| reply.id).chain([id]).map(key_of);
         app.journal.commit(keys.fold(Change::new(), |change, key| change.delete(key, Expect::Anything))).await?;
     }
     if author != visit.person {
-        let (video, collection) = (Some(visit.video.id), discussion.id.collection_id);
+        let (video, collection) = (Some(visit.video.id), comment.collection_id);
         let noted =
             NotedChange { video, collection, person: Some(author), ..NotedChange::of_access("comment-deleted") };
         app.accounts.note(visit.caller, vec![noted]).await;
     }
     Ok(())
+}
+
+/// An administrator can delete a reported comment even after its discussion was turned off, or has lost the video.
+async fn find_deletable(visit: &Visit<'_>, id: CommentId) -> Result<CommentRecord, ApiError> {
+    if visit.caller.is_admin() {
+        let stored = visit.app.store.get::<CommentRecord>(&CommentRecord::key(id)).await?;
+        let comment = stored.map(|stored| stored.value).filter(|comment| comment.video_id == visit.video.id);
+        return comment.ok_or_else(|| no_comment(id));
+    }
+    let Found { discussion, comment, .. } = find(visit, id).await?;
+    if comment.value.author != visit.person {
+        require_managing(visit, &discussion)?;
+    }
+    Ok(comment.value)
 }
 
 pub(super) async fn set_closed(visit: &Visit<'_>, patch: DiscussionPatch) -> Result<(), ApiError> {

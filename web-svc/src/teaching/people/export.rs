@@ -37,11 +37,13 @@ pub(crate) async fn documents(
     with_history: bool,
 ) -> Result<Vec<(String, Vec<u8>)>, ApiError> {
     let id = user.id;
+    let address = user.email.clone();
     let mut export = Export { app, id, person: identity_of(user), files: BTreeMap::new() };
     let mut wants_history = with_history;
     for &kind in RecordKind::KNOWN {
         match kind.personal_data() {
             PersonalData::Extracts(extracts) => export.add_records(kind, extracts).await?,
+            PersonalData::OfAddress => export.add_account_request(address.as_deref()).await?,
             // Several kinds make up one history.
             PersonalData::WatchHistory if wants_history => {
                 export.add_history().await?;
@@ -98,6 +100,14 @@ impl Export<'_> {
         let thread = unless_newer(comments::readable_thread(self.app, &self.person, video, id).await)?;
         let of_others = thread.iter().filter(|comment| comment.author != self.id);
         Ok(of_others.map(|comment| item(extract, key, &json!(comment))).collect())
+    }
+
+    async fn add_account_request(&mut self, address: Option<&str>) -> Result<(), StoreError> {
+        let Some(address) = address else { return Ok(()) };
+        match json!(self.app.accounts.account_request_of(address).await?) {
+            Value::Object(request) => self.add("account-request", request).await,
+            _ => Ok(()),
+        }
     }
 
     async fn add_history(&mut self) -> Result<(), StoreError> {

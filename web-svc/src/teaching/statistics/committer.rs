@@ -16,7 +16,7 @@ use triton_metadata::{
     journal::{CHANGE_BYTES_MAX, CHANGE_OPS_MAX, Change, Expect, JournalError},
     store::{Store, StoreError},
 };
-use triton_records::{Deflated, OutboxRecord, RecordKey};
+use triton_records::{Deflated, LikeRecord, OutboxRecord, RecordKey};
 
 use super::{Counters, attendance::AttendanceRecord, grades::GradeRecord, pending::Addition, today};
 use crate::teaching::{Teaching, lti::scores};
@@ -162,6 +162,7 @@ async fn write_of(store: &Store, addition: &Addition) -> Result<Option<Write>, J
         Addition::Counters(video, counters) => with_counters(store, *video, counters).await,
         Addition::Attendance(collection, person, record) => with_attendance(store, *collection, *person, record).await,
         Addition::Grade(person, grade) => with_grade(store, *person, grade).await,
+        Addition::Like(person, like) => with_like(store, *person, like).await,
     };
     match write {
         Err(StoreError::Decode { key, .. }) => {
@@ -226,4 +227,17 @@ async fn with_grade(store: &Store, person: UserId, added: &GradeRecord) -> Resul
     let owners = Vec::from_iter(stored.is_none().then_some((owner, Expect::At(user.revision))));
     let message = grade.is_owed().then(|| scores::message(person, &grade, store.now()));
     Ok(to_raw_value(&grade).ok().map(|value| Write { key, expect, value, owners, message }))
+}
+
+/// The latest choice wins. A like for a video that is deleted meanwhile goes with the next sweep.
+async fn with_like(store: &Store, person: UserId, like: &LikeRecord) -> Result<Option<Write>, StoreError> {
+    let (key, owner) = (LikeRecord::key(like.video_id, person), RecordKey::user(person));
+    let stored = store.get::<LikeRecord>(&key).await?;
+    let Some(user) = store.get::<serde::de::IgnoredAny>(&owner).await? else { return Ok(None) };
+    if stored.as_ref().is_some_and(|stored| stored.value.at >= like.at) {
+        return Ok(None);
+    }
+    let expect = Expect::unchanged(stored.as_ref());
+    let owners = Vec::from_iter(stored.is_none().then_some((owner, Expect::At(user.revision))));
+    Ok(to_raw_value(like).ok().map(|value| Write { key, expect, value, owners, message: None }))
 }

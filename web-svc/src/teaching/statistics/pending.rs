@@ -8,7 +8,7 @@ use std::{
 use jiff::Timestamp;
 use triton_api::{CollectionId, ProblemType, UserId, VideoId};
 use triton_http::ApiError;
-use triton_records::RecordKey;
+use triton_records::{LikeRecord, RecordKey};
 
 use super::{Counters, attendance::AttendanceRecord, grades::GradeRecord};
 
@@ -22,6 +22,7 @@ pub(super) enum Addition {
     Counters(VideoId, Counters),
     Attendance(CollectionId, UserId, AttendanceRecord),
     Grade(UserId, GradeRecord),
+    Like(UserId, LikeRecord),
 }
 
 /// Cloning is cheap.
@@ -35,13 +36,16 @@ struct Sums {
     /// The attendance of the last batch, whose commit may still be under way.
     taken_attendance: BTreeMap<(CollectionId, UserId), AttendanceRecord>,
     grades: BTreeMap<RecordKey, (UserId, GradeRecord)>,
+    likes: BTreeMap<(VideoId, UserId), LikeRecord>,
+    /// The likes of the last batch.
+    taken_likes: BTreeMap<(VideoId, UserId), LikeRecord>,
 }
 
 impl Pending {
     /// Refuses reports while too many records wait.
     pub(super) fn check_room(&self) -> Result<(), ApiError> {
         let sums = self.lock();
-        if sums.counters.len() + sums.attendance.len() + sums.grades.len() < RECORDS_MAX {
+        if sums.counters.len() + sums.attendance.len() + sums.grades.len() + sums.likes.len() < RECORDS_MAX {
             return Ok(());
         }
         let detail = "Too many statistics wait to be saved. Send the report again later.";
@@ -80,11 +84,22 @@ impl Pending {
         self.lock().grades.get(key).map(|(_, sum)| sum.clone())
     }
 
+    pub(super) fn add_like(&self, person: UserId, like: LikeRecord) {
+        self.lock().likes.insert((like.video_id, person), like);
+    }
+
+    /// The latest choice of a person that the store may lack.
+    pub(super) fn like(&self, video: VideoId, person: UserId) -> Option<LikeRecord> {
+        let sums = self.lock();
+        sums.likes.get(&(video, person)).or(sums.taken_likes.get(&(video, person))).copied()
+    }
+
     /// Removes all sums. Each of them belongs to another record.
     pub(super) fn take(&self) -> VecDeque<Addition> {
         let mut sums = self.lock();
-        let Sums { counters, attendance, grades, .. } = std::mem::take(&mut *sums);
+        let Sums { counters, attendance, grades, likes, .. } = std::mem::take(&mut *sums);
         sums.taken_attendance.clone_from(&attendance);
+        sums.taken_likes.clone_from(&likes);
         drop(sums);
         let counters = counters.into_iter().map(|(video, counters)| Addition::Counters(video, counters));
         let attendance = attendance.into_iter().map(|((home, person), sum)| Addition::Attendance(home, person, sum));
@@ -93,6 +108,7 @@ impl Pending {
             .map(|(person, sum)| Addition::Grade(person, sum))
             .chain(counters)
             .chain(attendance)
+            .chain(likes.into_iter().map(|((_, person), like)| Addition::Like(person, like)))
             .collect()
     }
 

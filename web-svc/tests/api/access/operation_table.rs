@@ -27,7 +27,8 @@ pub(super) enum Access {
     Admins,
 }
 
-const FURTHER_TABLES: [fn(&str) -> Option<Access>; 6] = [
+const FURTHER_TABLES: [fn(&str) -> Option<Access>; 7] = [
+    access_for_taking_part,
     access_in_library,
     access_for_platforms,
     access_to_broadcasts,
@@ -153,6 +154,17 @@ fn access_to_channels(operation: &str) -> Option<Access> {
         "followChannel" | "unfollowChannel" => Access::SignedIn,
         "showOwnChannel" | "saveChannel" | "deleteChannel" | "putChannelPicture" | "deleteChannelPicture" => {
             Access::Oneself
+        }
+        _ => return None,
+    })
+}
+
+fn access_for_taking_part(operation: &str) -> Option<Access> {
+    Some(match operation {
+        "requestAccount" => Access::Everybody,
+        "showLikes" | "likeVideo" | "unlikeVideo" | "createReport" => Access::OfVideo,
+        "listAccountRequests" | "approveAccountRequest" | "declineAccountRequest" | "listReports" | "settleReport" => {
+            Access::Admins
         }
         _ => return None,
     })

@@ -131,3 +131,20 @@ async fn invitations_and_imports_mail_their_links() {
     admin.send(Method::POST, &format!("{path}/mail"), json!({}), 202).await;
     assert!(link["url"].as_str().unwrap().ends_with(&token(&server.mail("ida", 2).await, "password")));
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn visitor_who_asks_for_an_account_gets_a_mail_only_after_the_approval() {
+    let server = MailServer::start(&[]).await;
+    let (web, admin) = server.with_app().await;
+    let requests = "/api/v1/account-requests";
+    admin.send(Method::PATCH, "/api/v1/site", json!({"allow_account_requests": true}), 200).await;
+    let visitor = Caller::anonymous(&web.origin);
+    visitor.send(Method::POST, requests, json!({"name": "Nora", "email": address("nora")}), 202).await;
+    until_outbox_is_empty(&web).await;
+    assert!(server.mails_to("nora").is_empty());
+
+    let id = admin.json(requests).await["items"][0]["id"].take();
+    admin.send(Method::POST, &format!("{requests}/{}/approval", id.as_str().unwrap()), json!({}), 201).await;
+    let invitation = format!("/api/v1/invitations/{}", token(&server.mail("nora", 1).await, "invite"));
+    assert_eq!(visitor.json(&invitation).await["role"], "viewer");
+}

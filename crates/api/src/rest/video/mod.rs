@@ -248,6 +248,9 @@ pub struct Video {
     #[serde(default)]
     #[schema(required)]
     pub allow_comments: bool,
+    /// True if visitors read the comments that were written for them. The site has to allow this, too.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub public_comments: bool,
     /// Facts about the uploaded file. Empty if the caller may not manage the video.
     #[serde(default)]
     #[schema(required)]

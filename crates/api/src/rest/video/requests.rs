@@ -39,6 +39,9 @@ pub struct VideoPatch {
     /// True turns on all discussions of the video. False hides their comments, except in collections that allow comments.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_comments: Option<bool>,
+    /// True lets visitors read the comments that people write for them from now on. The site has to allow this, too.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub public_comments: Option<bool>,
     /// Set this to true to hide the slides from their list and from the search.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slides_hidden: Option<bool>,

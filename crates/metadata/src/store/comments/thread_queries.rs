@@ -18,6 +18,8 @@ pub enum ThreadAccess {
     Audience,
     /// Those that the person has begun, and feedback for them.
     Own,
+    /// Those that were written for visitors. The index does not know them, so only queries with the record can ask for them.
+    Public,
 }
 
 /// A person who reads a discussion. Without access to all threads, they get none whose moment the video no longer shows.
@@ -204,8 +206,12 @@ impl ThreadReader<'_> {
         if self.access == ThreadAccess::All {
             return;
         }
-        query.push(" AND (").push_bind(self.person.to_string()).push(" IN (c.author, c.sender)");
-        query.push(if self.access == ThreadAccess::Audience { " OR NOT c.is_private)" } else { ")" });
+        if self.access == ThreadAccess::Public {
+            query.push(" AND NOT c.is_private AND r.value ->> 'public'");
+        } else {
+            query.push(" AND (").push_bind(self.person.to_string()).push(" IN (c.author, c.sender)");
+            query.push(if self.access == ThreadAccess::Audience { " OR NOT c.is_private)" } else { ")" });
+        }
         query.push(" AND (c.at_ms IS NULL");
         let is_replaced = self.file().is_some();
         if is_replaced && self.gets_feedback {

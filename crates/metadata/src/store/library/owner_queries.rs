@@ -126,6 +126,10 @@ impl Store {
         let query = match kind {
             RecordKind::Attendance => return self.attendance_of(user).await,
             RecordKind::Comment => return self.comments_going_with(user).await,
+            RecordKind::Like => {
+                sqlx::query("SELECT key FROM records WHERE key > 'like/' AND key < 'like0' AND instr(key, ?)")
+                    .bind(format!("/{user}"))
+            }
             _ => {
                 let prefix = format!("{}/{user}", kind.name());
                 sqlx::query("SELECT key FROM records WHERE key >= ?1 AND key < ?1 || '0'").bind(prefix)

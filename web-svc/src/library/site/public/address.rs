@@ -13,7 +13,7 @@ use crate::library::{
 };
 
 /// The pages without a subject, except those that search engines should list.
-const TOOLS: &str = "account activity classes history login machines people platforms questions record saved search settings \
+const TOOLS: &str = "account activity classes history login machines moderation people platforms questions record saved search settings \
                      setup streams studio trash upload webhooks year-end";
 /// The folders of pages that check the rest of their address themselves.
 const TOOL_FOLDERS: &str = "confirm help invite lti password unsubscribe";

@@ -49,7 +49,7 @@ pub(super) async fn show(State(app): State<Library>) -> Result<Json<Site>, ApiEr
     responses(
         (status = 200, description = "The new settings.", body = Site),
         (status = 403, description = "Only administrators can change the settings."),
-        (status = 409, description = "A service is too old to apply the audience of new uploads, or to demand a second factor."),
+        (status = 409, description = "A service is too old for one of the settings."),
         (status = 422, description = "A value is invalid. Nothing was changed."),
     )
 )]

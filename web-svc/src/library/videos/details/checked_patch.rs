@@ -113,6 +113,7 @@ impl CheckedPatch {
         }
         video.downloads_off = patch.allow_download.map_or(video.downloads_off, |is_allowed| !is_allowed);
         video.allow_comments = patch.allow_comments.unwrap_or(video.allow_comments);
+        video.public_comments = patch.public_comments.unwrap_or(video.public_comments);
         video.in_channel = patch.in_channel.or(video.in_channel);
         video.visibility = patch.visibility.unwrap_or(video.visibility);
         video.collection = patch.collection.unwrap_or(video.collection);
@@ -210,6 +211,8 @@ fn noted_changes(
         }),
         (before.allow_comments != after.allow_comments)
             .then(|| noted(if after.allow_comments { "comments-on" } else { "comments-off" })),
+        (before.public_comments != after.public_comments)
+            .then(|| noted(if after.public_comments { "public-comments-on" } else { "public-comments-off" })),
         (before.awaits_release() && !after.awaits_release()).then(|| noted("video-released")),
     ];
     changes.into_iter().flatten().collect()

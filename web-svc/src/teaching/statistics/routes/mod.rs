@@ -4,6 +4,7 @@ mod attendance_routes;
 mod attended_collections;
 mod csv_tables;
 mod figure_routes;
+mod like_routes;
 mod played_route;
 mod progress_routes;
 
@@ -20,6 +21,7 @@ use crate::{library::collections::entries, teaching::Teaching};
 
 pub(crate) fn routes() -> OpenApiRouter<Teaching> {
     OpenApiRouter::new()
+        .routes(routes!(like_routes::show, like_routes::like, like_routes::unlike))
         .routes(routes!(figure_routes::of_video))
         .routes(routes!(figure_routes::of_video_as_csv))
         .routes(routes!(figure_routes::of_collection))
