@@ -83,6 +83,7 @@ test('a visitor finds a channel, follows it, and sees its videos first', async (
   await stopAutoplay(page);
   await visitor.visit(`/v/${clips[1]}`);
   await expect(link(page, 'Follow')).toBeVisible();
+  await expect(page.locator('aside').getByRole('link', { name: /Mending a toaster/ })).toBeVisible();
   await visitor.picture('channel-video');
   await visitor.audit('a video of a channel');
 

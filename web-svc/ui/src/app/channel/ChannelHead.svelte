@@ -77,6 +77,7 @@
   header {
     display: grid;
     grid-template-columns: auto minmax(0, 48rem);
+    justify-content: start;
     align-items: center;
     column-gap: var(--space-6);
     margin-bottom: var(--space-8);
