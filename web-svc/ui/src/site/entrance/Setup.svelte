@@ -23,8 +23,9 @@
   let password = $state('');
   /** Undefined while the page counts, and null if the number is unknown. */
   let openCount = $state<number | null>();
-  let closesVideos = $state(true);
   let audience = $state<Visibility | null>(site.current.default_visibility === 'private' ? 'private' : 'internal');
+  /** Somebody who chooses a public site wants to keep its videos public. */
+  let closesVideos = $derived(audience !== 'public');
   /** The work that follows the creation of the account. It can be repeated after a failure. */
   let step = $state<'audience' | 'videos'>();
 
