@@ -1,6 +1,5 @@
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
-  import { audienceName } from '../../api/library/audiences';
   import type { TaggedVideo } from '../../api/client';
   import { DESCRIPTION_CHARS_MAX, generationOf, TITLE_CHARS_MAX, type Video } from '../../api/video';
   import Notice from '../../components/feedback/Notice.svelte';
@@ -10,7 +9,7 @@
   import { toaster } from '../../utilities/toast.svelte';
   import { m } from '../../paraglide/messages';
   import Audience from '../../video/audience/Audience.svelte';
-  import { whoCanWatch } from '../../video/audience/who-can-watch';
+  import { describeChoice, whoCanWatch } from '../../video/audience/who-can-watch';
   import { DetailsForm } from './details-form.svelte';
   import TagsField from '../../components/fields/TagsField.svelte';
   import TimeField from '../../components/fields/TimeField.svelte';
@@ -97,7 +96,7 @@
     />
   </div>
   <p class="muted">{m.sharing_who_now({ who: whoCanWatch(latest) })}. {#if latest.home && !launch.token}{m.sharing_home_adds()}{/if}</p>
-  {#if !launch.token}<Audience value={form.audience} owner={start.video.owner} onChange={(value) => (form.audience = value)} />{/if}
+  {#if !launch.token}<Audience value={form.audience} home={latest.home} owner={start.video.owner} onChange={(value) => (form.audience = value)} />{/if}
   {#if form.newer}
     {@const { title, description, visibility, tags } = form.newer}
     <div class="notice warning" role="alert">
@@ -108,7 +107,7 @@
           <dt>{m.edit_name()}</dt><dd>{title}</dd>
           <dt>{m.edit_description()}</dt><dd class="text">{description || m.edit_none()}</dd>
           <dt>{m.studio_tags()}</dt><dd>{tags.join(', ') || m.edit_none()}</dd>
-          <dt>{m.sharing_who()}</dt><dd>{audienceName(visibility)}</dd>
+          <dt>{m.sharing_who()}</dt><dd>{describeChoice(visibility, latest.home).name}</dd>
         </dl>
         <button class="button" type="button" onclick={() => form.reset()}>{m.edit_use_theirs()}</button>
       </div>

@@ -63,7 +63,7 @@
 {#if !launch.token && !(isForLive && recorder.collection)}
   {#if !recording && !isForLive}<p class="hint">{m.live_go_hint()}</p>{/if}
   {#if home}<p class="hint">{m.collect_decides({ title: home.title })}</p>{/if}
-  <Audience folds value={draft.details} onChange={({ visibility, shared_with }) => draft.change({ visibility, shared_with })} />
+  <Audience folds {home} value={draft.details} onChange={({ visibility, shared_with }) => draft.change({ visibility, shared_with })} />
 {/if}
 
 <style>

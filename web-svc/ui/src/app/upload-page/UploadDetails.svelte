@@ -63,7 +63,7 @@
   {#if single?.video}<FileNotices video={single.latest ?? single.video} />{/if}
   {#if !launch.token}
     {#if home}<p class="hint">{m.collect_decides({ title: home.title })}</p>{/if}
-    <Audience value={audience} onChange={changeAudience} />
+    <Audience value={audience} {home} onChange={changeAudience} />
   {/if}
   <label class="field">
     {m.upload_description()}

@@ -63,7 +63,7 @@
 
 <Dialog title={m.sharing_title({ title: video.title || m.shell_untitled() })} footer={tab === 'people' ? foot : done} bind:open>
   {#if video.can_manage}
-    <ShareWays {changes} owner={video.owner} {reasons} {more} {guests} {embed} bind:tab />
+    <ShareWays {changes} owner={video.owner} home={current.home} {reasons} {more} {guests} {embed} bind:tab />
   {:else if isOpen}
     {@render embed()}
   {/if}

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { Tabs } from 'bits-ui';
   import { onDestroy, type Snippet } from 'svelte';
+  import type { Video } from '../../api/video';
   import Notice from '../../components/feedback/Notice.svelte';
   import Undo from '../../components/feedback/Undo.svelte';
   import { toaster } from '../../utilities/toast.svelte';
@@ -13,6 +14,8 @@
     changes: AudienceChanges;
     /** The name of the owner. */
     owner: string | null;
+    /** The collection of a video. */
+    home?: Video['home'];
     /** Facts that also decide who can watch. They stand above the choices. */
     reasons?: Snippet;
     /** Follows the people, so that it does not push their field out of sight. */
@@ -21,7 +24,7 @@
     embed: Snippet;
     editors?: Snippet;
   }
-  let { tab = $bindable(), changes, owner, reasons, more, guests, embed, editors }: Props = $props();
+  let { tab = $bindable(), changes, owner, home, reasons, more, guests, embed, editors }: Props = $props();
 
   onDestroy(async () => {
     const last = changes;
@@ -48,7 +51,7 @@
             {#key changes.done}<Undo text={m.sharing_saved_short()} onUndo={changes.done.undo} onEnd={() => (changes.done = null)} />{/key}
           {/if}
         </div>
-        <Audience folds value={changes.current} {owner} onChange={(value, text) => changes.choose(value, text)} />
+        <Audience folds value={changes.current} {owner} {home} onChange={(value, text) => changes.choose(value, text)} />
       </div>
       {#if changes.attempt.error}<Notice error={changes.attempt.error} />{/if}
       {@render more?.()}

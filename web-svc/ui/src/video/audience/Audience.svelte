@@ -1,11 +1,13 @@
 <script lang="ts">
   import { tick } from 'svelte';
-  import { AUDIENCES, audienceName, type AudienceChoice } from '../../api/library/audiences';
+  import { AUDIENCES, type AudienceChoice } from '../../api/library/audiences';
   import type { SharedWith as SharedWithList, Visibility } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
+  import type { Shared } from './reach';
   import SharedWith from './SharedWith.svelte';
+  import { describeChoice } from './who-can-watch';
 
   interface Props {
     /** The visibility is null if several videos have different ones. */
@@ -16,8 +18,10 @@
     owner?: string | null;
     /** True shows only the current choice, until the person asks for the others. */
     folds?: boolean;
+    /** The video's collection, which can admit more people. */
+    home?: Shared['home'];
   }
-  const { value, onChange, owner = null, folds = false }: Props = $props();
+  const { value, onChange, owner = null, folds = false, home = null }: Props = $props();
 
   const group = $props.id();
   // Without accounts, the other two mean nothing; one that was chosen earlier stays visible.
@@ -51,7 +55,7 @@
   function choose(visibility: Visibility | null): void {
     pending = null;
     if (!visibility || visibility === value.visibility) return;
-    onChange({ ...value, visibility }, m.sharing_saved({ audience: audienceName(visibility) }));
+    onChange({ ...value, visibility }, m.sharing_saved({ audience: describeChoice(visibility, home).name }));
   }
 
   function onKeyDown({ key }: KeyboardEvent): void {
@@ -100,9 +104,9 @@
 </div>
 
 {#snippet about(choice: Visibility)}
-  {@const { icon, name, explanation } = AUDIENCES[choice]}
+  {@const { icon, name, explanation } = describeChoice(choice, home)}
   <Icon {icon} />
-  <span><strong>{name()}</strong><span class="hint">{explanation()}</span></span>
+  <span><strong>{name}</strong><span class="hint">{explanation}</span></span>
 {/snippet}
 
 <style>

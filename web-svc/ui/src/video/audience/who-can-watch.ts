@@ -1,7 +1,8 @@
 /** Puts the server's answer to who can watch into words. */
 
-import { audienceName } from '../../api/library/audiences';
-import type { Viewers } from '../../api/video';
+import type { IconNode } from 'lucide';
+import { audienceName, AUDIENCES } from '../../api/library/audiences';
+import type { Viewers, Visibility } from '../../api/video';
 import { formatList, formatMoment } from '../../utilities/format';
 import { m } from '../../paraglide/messages';
 import { awaitsRelease, hasEnded, widestVisibility, withheldUntil, type Shared } from './reach';
@@ -27,6 +28,17 @@ const LAST = ['others', 'guests'];
 export function whoCanWatch(shared: Shared): string {
   const who = describeWithTime(shared);
   return shared.audience?.includes_sender ? m.sharing_who_sender({ who }) : who;
+}
+
+/** The true audience of a video with this visibility. Its home can admit more people than the choice itself. */
+export function describeChoice(visibility: Visibility, home: Shared['home']): { icon: IconNode; name: string; explanation: string } {
+  const own = AUDIENCES[visibility];
+  const widest = widestVisibility({ visibility, home });
+  if (widest === visibility) return { icon: own.icon, name: own.name(), explanation: own.explanation() };
+  const audience = audienceName(widest);
+  const { icon } = AUDIENCES[widest];
+  if (visibility === 'private') return { icon, name: m.sharing_like_home({ audience }), explanation: m.sharing_like_home_hint() };
+  return { icon: own.icon, name: own.name(), explanation: m.sharing_home_wider({ audience }) };
 }
 
 function describeWithTime(shared: Shared): string {

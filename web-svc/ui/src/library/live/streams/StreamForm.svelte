@@ -66,7 +66,7 @@
   <CollectionField bind:this={homeField} bind:value={home} />
   {#if loading.error}<Notice error={loading.error} />{/if}
   {#if home}<p class="muted">{m.live_collection_hint({ title: home.title })}</p>{/if}
-  <Audience folds value={audience} owner={first?.owner} onChange={(chosen) => (audience = chosen)} />
+  <Audience folds {home} value={audience} owner={first?.owner} onChange={(chosen) => (audience = chosen)} />
   <TimeField label={m.live_start_field()} hint={m.live_start_hint()} value={start} onChange={(time) => (start = time)} />
   <LiveCaptionsSwitch bind:checked={live_captions} />
   <ExplainedSwitch label={m.live_low_latency()} hint={m.live_low_latency_hint()} bind:checked={low_latency} />
