@@ -80,7 +80,7 @@
   <Confirmation {collection} progress={page.progress} />
 {:else}
   <CollectionHead {collection} {title} {page} {share} />
-  {#if page.error}<Notice error={page.error} />{/if}
+  {#if page.error}<Notice error={page.error}><TryAgain onLoad={() => void page.load()} /></Notice>{/if}
   {#if hasDesk(collection)}
     <DeskTabs {collection} {page} chosen={shownTab} />
   {:else}

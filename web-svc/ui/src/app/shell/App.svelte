@@ -71,6 +71,10 @@
     missed = undefined;
   });
 
+  connection.whenBack(() => {
+    for (const image of document.images) if (image.complete && image.naturalWidth === 0) image.setAttribute('src', image.src);
+  });
+
   async function show(route: Route): Promise<void> {
     if (location.pathname !== firstPath) dropFirstPlayer();
     try {

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { CircleAlert, Film, Radio } from 'lucide';
+  import { connection } from '../../api/offline/connection.svelte';
   import { isGrowing, isPlayable, thumbnailUrl, type Video } from '../../api/video';
   import { formatDuration, formatLeft } from '../../utilities/format';
   import { m } from '../../paraglide/messages';
@@ -23,6 +24,8 @@
   const watched = $derived(position_ms && duration_ms ? Math.min(1, position_ms / duration_ms) : null);
   /** Credits and goodbyes are nothing to return for. */
   const isFinished = $derived(watched !== null && watched > 0.95);
+
+  $effect(() => (brokenPoster ? connection.whenBack(() => (brokenPoster = null)) : undefined));
 </script>
 
 <span class={['thumb', { portrait: isPortrait }]}>
