@@ -18,6 +18,7 @@
   import { ShareLinks } from './share-links.svelte';
   import { whoCanOpen, type ShareOptions } from './share-video';
   import ShareWays from './ShareWays.svelte';
+  import ViewerWays from './ViewerWays.svelte';
   import { whoCanWatch } from '../../video/audience/who-can-watch';
 
   interface Props extends ShareOptions {
@@ -65,7 +66,7 @@
   {#if video.can_manage}
     <ShareWays {changes} owner={video.owner} home={current.home} {reasons} {more} {guests} {embed} bind:tab />
   {:else if isOpen}
-    {@render embed()}
+    <ViewerWays {embed} bind:tab />
   {/if}
 </Dialog>
 
@@ -105,6 +106,7 @@
     pathAt={(start_s) => watchPath(video.id, start_s)}
     {position_s}
     note={whoCanOpen(current)}
+    showsLink={!video.can_manage}
     onDone={() => (open = false)}
   />
 {/snippet}

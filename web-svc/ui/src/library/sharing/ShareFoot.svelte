@@ -15,9 +15,11 @@
     /** Undefined if there is no player. */
     position_s?: number;
     note: string;
+    /** True also shows the link itself. */
+    showsLink?: boolean;
     onDone(): void;
   }
-  const { title, pathAt, duration_ms = null, position_s, note, onDone }: Props = $props();
+  const { title, pathAt, duration_ms = null, position_s, note, showsLink = false, onDone }: Props = $props();
 
   const id = $props.id();
   let startsLater = $state(false);
@@ -42,6 +44,9 @@
 </script>
 
 <div class="foot">
+  {#if showsLink}
+    <input class="input address" readonly aria-label={m.upload_link()} value={link} onfocus={(event) => event.currentTarget.select()} />
+  {/if}
   <p class={problem ? 'problem' : 'muted'} id={`${id}-note`} role="status">{#if problem}<Icon icon={CircleAlert} small />{/if}{problem ?? note}</p>
   {#if session.open}<p><a href={OTHER_DEVICES_GUIDE} onclick={onDone}>{m.sharing_let_others_in()}</a></p>{/if}
   {#if position_s !== undefined}
@@ -108,5 +113,11 @@
     .buttons :global(.button) {
       flex: 1;
     }
+  }
+
+  .input.address {
+    flex: 1 0 100%;
+    width: 100%;
+    text-align: start;
   }
 </style>

@@ -13,6 +13,7 @@
   import { whoCanOpen } from '../../sharing/share-video';
   import ShareFoot from '../../sharing/ShareFoot.svelte';
   import ShareWays from '../../sharing/ShareWays.svelte';
+  import ViewerWays from '../../sharing/ViewerWays.svelte';
   import VideoNames from '../loans/VideoNames.svelte';
   import Editors from './Editors.svelte';
   import WiderVideos from './WiderVideos.svelte';
@@ -55,7 +56,7 @@
     {/if}
     <ShareWays {changes} owner={collection.owner} {guests} {embed} editors={session.open ? undefined : editors} bind:tab />
   {:else if isOpen}
-    {@render embed()}
+    <ViewerWays {embed} bind:tab />
   {/if}
 </Dialog>
 
@@ -82,7 +83,7 @@
 
 {#snippet foot()}
   {#if collection.can_manage}<WiderVideos {collection} onChange={refresh} />{/if}
-  <ShareFoot title={collection.title} pathAt={() => collectionPath(id)} note={whoCanOpen(collection)} onDone={() => (open = false)} />
+  <ShareFoot title={collection.title} pathAt={() => collectionPath(id)} note={whoCanOpen(collection)} showsLink={!collection.can_manage} onDone={() => (open = false)} />
 {/snippet}
 
 {#snippet done()}
