@@ -3,6 +3,7 @@
   import { untrack } from 'svelte';
   import { attendanceOf, type Playback, type Video } from '../../api/video';
   import AttendanceNote from '../../library/statistics/attendance/AttendanceNote.svelte';
+  import { linkedStart_s } from '../../video/details/resume-point';
   import LazyPlayer from '../../video/player/LazyPlayer.svelte';
   import { PlayerState } from '../../video/player/player-state.svelte';
   import { playExcerpt } from './excerpt';
@@ -23,8 +24,9 @@
     onMissing(): Promise<boolean>;
     onEnded?(loop: boolean): void;
   }
-  const { video, playback, page, start_s, autoplay, options, receiver, onMissing, onEnded }: Props = $props();
+  const { video, playback, page, start_s: linked_s, autoplay, options, receiver, onMissing, onEnded }: Props = $props();
 
+  const start_s = $derived(linked_s && linkedStart_s(video, linked_s));
   const player = new PlayerState();
   const wasLive = untrack(() => Boolean(video.live));
   /** A video that is still loading would forget a jump or a pause. */

@@ -9,7 +9,7 @@ import { COURSE_PAGES, tokenInHistory } from '../../utilities/routing/launch';
 import { parseRoute, type Route } from '../../utilities/routing/route';
 import { sleep } from '../../utilities/sleep';
 import { readChoice } from '../../utilities/storage';
-import { resumeAt_s } from '../../video/details/resume-point';
+import { linkedStart_s, resumeAt_s } from '../../video/details/resume-point';
 import { startFirstPlayer, type FirstPlayer } from '../../video/player/start/first-player';
 import { parseOptions } from '../embed/frame-options';
 import { isPortrait, startsByItself, THEATRE } from '../watch/first-look';
@@ -65,7 +65,8 @@ async function start(loading: Promise<Video | null>, route: Route, placeNow: () 
 
 async function startOf(video: Video, route: Route): Promise<number | undefined> {
   const asked_s = 'start_s' in route ? route.start_s : undefined;
-  if (asked_s !== undefined || route.page !== 'watch') return asked_s;
+  if (asked_s !== undefined) return linkedStart_s(video, asked_s);
+  if (route.page !== 'watch') return undefined;
   const usesLocalPosition = localPosition(video.id) !== null && (await isSignedOut());
   return resumeAt_s(video, usesLocalPosition) || undefined;
 }

@@ -20,6 +20,7 @@
   import type { Tab } from './panel/SidePanel.svelte';
   import { takePrepared } from './prepare';
   import { keepPosition, storePosition } from '../../video/details/resume';
+  import { linkedStart_s } from '../../video/details/resume-point';
   import { isPortrait, startsByItself, THEATRE } from './first-look';
   import NoVideo from './NoVideo.svelte';
   import ResumeNote from './ResumeNote.svelte';
@@ -101,7 +102,7 @@
   // A link to another time of the same video changes only the address. If the back button leads to one without a time, the video
   // plays on.
   $effect(() => {
-    if (start_s !== undefined && start_s !== asked_s) player.playFrom(start_s);
+    if (start_s !== undefined && start_s !== asked_s) player.playFrom(untrack(() => (video ? linkedStart_s(video, start_s) : start_s)));
     asked_s = start_s;
   });
 
@@ -186,7 +187,7 @@
         <LazyPlayer
           {video}
           playback={video.playback}
-          start_s={start_s ?? (resume_s || undefined)}
+          start_s={start_s === undefined ? resume_s || undefined : linkedStart_s(video, start_s)}
           {autoplay}
           {player}
           prepared={prepared?.player}

@@ -5,7 +5,7 @@ import { isEncoded, type Video } from '../../api/video';
 import { cutPath, editPath, parseRoute, type Route } from '../../utilities/routing/route';
 import { session } from '../../api/session.svelte';
 import type { PreparedPlayer } from '../../video/player/engine';
-import { resumeAt_s } from '../../video/details/resume-point';
+import { linkedStart_s, resumeAt_s } from '../../video/details/resume-point';
 
 /** A pointer that only passes over a card does not load the video. */
 const HOVER_MS = 80;
@@ -95,5 +95,5 @@ async function loadBeginning(tagged: Promise<TaggedVideo>, start_s: number | und
 }
 
 function startOf(video: Video, start_s: number | undefined): number {
-  return start_s ?? resumeAt_s(video, session.user === null);
+  return start_s === undefined ? resumeAt_s(video, session.user === null) : linkedStart_s(video, start_s);
 }

@@ -6,6 +6,7 @@
   import { formatDate } from '../../utilities/format';
   import { followRenewed } from '../../utilities/routing/navigation.svelte';
   import { m } from '../../paraglide/messages';
+  import { linkedStart_s } from '../../video/details/resume-point';
   import LazyPlayer from '../../video/player/LazyPlayer.svelte';
   import { PlayerState } from '../../video/player/player-state.svelte';
   import { pageTitle, site } from '../../components/branding/site.svelte';
@@ -39,7 +40,7 @@
     {#if !video}
       <div class="ghost" role="status"><span class="visually-hidden">{m.guest_loading()}</span></div>
     {:else if isPlayable(video) && video.playback}
-      <LazyPlayer {video} playback={video.playback} {start_s} {player} onMissing={() => guest.renew()} />
+      <LazyPlayer {video} playback={video.playback} start_s={start_s && linkedStart_s(video, start_s)} {player} onMissing={() => guest.renew()} />
     {:else}
       <Pending {video} onRetry={() => guest.load()} />
     {/if}

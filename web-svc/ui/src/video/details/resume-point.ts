@@ -1,7 +1,7 @@
 /** Finds the position at which a video continues. */
 
 import { localPosition } from '../../api/library/local-positions';
-import type { Video } from '../../api/video';
+import { isEncoded, type Video } from '../../api/video';
 
 /** Videos that somebody has hardly begun or almost finished start at the beginning. The server counts in the same way. */
 const BEGUN = 0.05;
@@ -20,4 +20,10 @@ export function isFinished({ position_ms, duration_ms }: Pick<Video, 'position_m
 export function resumeAt_s(video: Video, isSignedOut: boolean): number {
   const position_ms = video.position_ms ?? (isSignedOut ? localPosition(video.id) : null);
   return position_ms && video.duration_ms && isBegun(position_ms, video.duration_ms) ? position_ms / 1000 : 0;
+}
+
+/** The time in a link, or 0 if that is after the end, as in an old link to a video that was cut. */
+export function linkedStart_s(video: Video, start_s: number): number {
+  const isAfterEnd = isEncoded(video) && !video.live && start_s * 1000 >= (video.duration_ms ?? Infinity);
+  return isAfterEnd ? 0 : start_s;
 }
