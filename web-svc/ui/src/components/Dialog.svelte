@@ -11,8 +11,10 @@
     children: Snippet;
     /** Buttons. The safe one comes first. */
     footer?: Snippet;
+    /** True for a dialog to read, in which a hasty key must not change anything. */
+    beginsAtTitle?: boolean;
   }
-  let { title, open = $bindable(), children, footer }: Props = $props();
+  let { title, open = $bindable(), children, footer, beginsAtTitle = false }: Props = $props();
   let dialog: HTMLDialogElement | undefined = $state();
   const titleId = $props.id();
 
@@ -43,7 +45,7 @@
   onpointerdown={(event) => (pressed = event.target)}
   onclick={closeOnBackdrop}
 >
-  <div class="dialog-head" {@attach swipeDown(() => (open = false))}><h2 id={titleId}>{title}</h2></div>
+  <div class="dialog-head" {@attach swipeDown(() => (open = false))}><h2 id={titleId} {...beginsAtTitle ? { tabindex: -1, 'data-focus': '' } : {}}>{title}</h2></div>
   <div class="dialog-body">{@render children()}</div>
   {#if footer}<div class="dialog-foot">{@render footer()}</div>{/if}
   <!-- Last in the document, so that the focus does not start here. -->

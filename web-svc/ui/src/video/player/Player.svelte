@@ -176,6 +176,8 @@
 
   async function toggleHelp(): Promise<void> {
     ShortcutHelp ??= (await loadOrExplain(() => import('./controls/ShortcutHelp.svelte')))?.default;
+    // The dialog returns the focus to the element that had it. Without one, a button would get it, and take the next Space.
+    if (document.activeElement === document.body) media?.focus({ preventScroll: true });
     if (ShortcutHelp) helpOpen = !helpOpen;
   }
 
@@ -290,7 +292,7 @@
     <button class="button unmute" type="button" {...ALWAYS_SHOWN} onclick={() => act({ do: 'toggle-mute' })}><Icon icon={VolumeX} />{m.player_unmute()}</button>
   {/if}
   {#if waitingFor}<div class="ahead" role="status" {...ALWAYS_SHOWN}>{waitingFor}</div>{/if}
-  {#if flash}<div class="flash" role="status">{flash}</div>{/if}
+  {#if flash}<div class="flash" role="status" {...ALWAYS_SHOWN}>{flash}</div>{/if}
   {#if loader.failure}<PlayerError failure={loader.failure} onRetry={() => loader.retry()} />{/if}
 </media-controller>
 {#if 'mediaSession' in navigator}<LockScreen {video} {poster} {player} {total_s} {isLive} onAction={act} />{/if}

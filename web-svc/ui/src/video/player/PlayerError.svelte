@@ -23,7 +23,8 @@
   });
 </script>
 
-<div role="alert">
+<!-- Without this attribute, Media Chrome would hide it together with the controls. -->
+<div role="alert" {...{ noautohide: '' }}>
   <p><strong>{isNetwork ? m.player_no_network() : m.player_cannot_play()}</strong></p>
   <p>{isNetwork ? m.player_no_network_todo() : m.player_cannot_play_todo()}</p>
   <button class="button primary" type="button" onclick={onRetry}><Icon icon={RotateCw} />{m.shell_try_again()}</button>

@@ -26,7 +26,7 @@
   ];
 </script>
 
-<Dialog title={m.player_keys()} bind:open>
+<Dialog title={m.player_keys()} beginsAtTitle bind:open>
   <SingleKeysSwitch />
   <dl>
     {#each SHORTCUTS as shortcut, i (i)}
