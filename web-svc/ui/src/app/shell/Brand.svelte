@@ -3,7 +3,7 @@
   import { site } from '../../components/branding/site.svelte';
   import SiteMark from '../../components/branding/SiteMark.svelte';
 
-  const { name, logo } = $derived(site.current);
+  const { name, logo, hide_name } = $derived(site.current);
 </script>
 
-<a class="brand" href="/" aria-label={m.shell_brand({ name })}><SiteMark {name} {logo} /></a>
+<a class="brand" href="/" aria-label={m.shell_brand({ name })}><SiteMark {name} {logo} {hide_name} /></a>

@@ -8,11 +8,11 @@
   import { navigation } from '../../utilities/routing/navigation.svelte';
   import { loginPath } from '../../utilities/routing/route';
 
-  const { name, logo } = $derived(site.current);
+  const { name, logo, hide_name } = $derived(site.current);
 </script>
 
 <div class="line">
-  <a class="brand" href="/" aria-label={m.shell_brand({ name })}><SiteMark {name} {logo} /></a>
+  <a class="brand" href="/" aria-label={m.shell_brand({ name })}><SiteMark {name} {logo} {hide_name} /></a>
   <a class="icon-button" href="/search" aria-label={m.shell_search()}><Icon icon={Search} /></a>
   <a class="button quiet" href={loginPath(navigation.path)}>{m.shell_sign_in()}</a>
 </div>

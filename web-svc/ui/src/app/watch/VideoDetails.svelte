@@ -150,7 +150,7 @@
         <span>{m.ends_until({ time: formatMoment(video.available_until ?? '') })}</span>
       {/if}
       {#if video.can_manage && !hasReasons}{@render badge()}{/if}
-      {#if video.live || isGrowing(video)}<Progress {video} />{/if}
+      {#if video.live || (video.can_manage && isGrowing(video))}<Progress {video} />{/if}
       <CaptionProgress {video} />
     </div>
     <div class="actions">

@@ -2,19 +2,22 @@
   import type { Site } from '../../api/site/site';
   import { BUILT_IN_LOGO } from './site.svelte';
 
-  const { name, logo }: Pick<Site, 'name' | 'logo'> = $props();
+  const { name, logo, hide_name }: Pick<Site, 'name' | 'logo' | 'hide_name'> = $props();
 
   const HEIGHT_PX = 28;
   const WIDTH_MAX_PX = 96;
+  /** Without the name, a wide logo gets its room. */
+  const ALONE_WIDTH_MAX_PX = 160;
   /** Longer names get smaller letters, so that two lines fit into the top bar. */
   const SHORT_CHARS_MAX = 16;
 
   const picture = $derived(logo ?? BUILT_IN_LOGO);
-  const width = $derived(Math.min(WIDTH_MAX_PX, Math.ceil((HEIGHT_PX * picture.width) / picture.height)));
+  const isAlone = $derived(Boolean(hide_name && logo));
+  const width = $derived(Math.min(isAlone ? ALONE_WIDTH_MAX_PX : WIDTH_MAX_PX, Math.ceil((HEIGHT_PX * picture.width) / picture.height)));
 </script>
 
 <img src={picture.url} alt="" {width} height={HEIGHT_PX} style:height="{HEIGHT_PX}px" />
-<span class:long={name.length > SHORT_CHARS_MAX} dir="auto">{name}</span>
+{#if !isAlone}<span class:long={name.length > SHORT_CHARS_MAX} dir="auto">{name}</span>{/if}
 
 <style>
   img {

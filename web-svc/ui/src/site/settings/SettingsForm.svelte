@@ -18,6 +18,7 @@
   const id = $props.id();
   const draft = new SettingsDraft();
   const { name, accent, logo, legal_url, default_visibility } = $derived(draft.values);
+  const hide_name = $derived(draft.values.hide_name ?? false);
   let form: HTMLFormElement | undefined = $state();
   let fileInput: HTMLInputElement | undefined = $state();
   /** Half-typed values are no mistakes, so problems appear only after an attempt to save. */
@@ -84,6 +85,11 @@
         <input type="file" accept={LOGO_TYPES.join(',')} hidden onchange={takeFile} bind:this={fileInput} />
       </div>
       {@render note('logo', m.site_logo_hint(), draft.logoProblem)}
+      {#if logo}
+        <label class="check-row">
+          <input class="switch" type="checkbox" role="switch" bind:checked={() => hide_name, (isOn) => draft.change({ hide_name: isOn })} />{m.site_hide_name()}
+        </label>
+      {/if}
     </fieldset>
     <div class="field">
       <label for="{id}-accent">{m.site_accent()}</label>
@@ -113,7 +119,7 @@
       {@render note('accent', m.site_accent_hint(), accentProblem)}
     </div>
   </div>
-  <div class="preview"><SitePreview name={draft.name} {logo} {accent} hasLink={legal_url !== null} /></div>
+  <div class="preview"><SitePreview name={draft.name} {logo} {accent} {hide_name} hasLink={legal_url !== null} /></div>
   <div class="form">
     <div class="field">
       <label for="{id}-link">{m.site_legal()}</label>

@@ -6,14 +6,14 @@
   import { accentStyle } from '../../components/branding/accent-shades';
   import SiteMark from '../../components/branding/SiteMark.svelte';
 
-  const { name, logo, accent, hasLink }: Pick<Site, 'name' | 'logo' | 'accent'> & { hasLink: boolean } = $props();
+  const { name, logo, accent, hide_name, hasLink }: Pick<Site, 'name' | 'logo' | 'accent' | 'hide_name'> & { hasLink: boolean } = $props();
 </script>
 
 <section aria-label={m.site_preview()} style={accentStyle(accent)}>
   <h2>{m.site_preview()}</h2>
   {#each ['light', 'dark'] as theme (theme)}
     <div class="window" data-theme={theme} role="img" aria-label={theme === 'light' ? m.shell_theme_light() : m.shell_theme_dark()}>
-      <div class="bar"><span class="brand"><SiteMark {name} {logo} /></span></div>
+      <div class="bar"><span class="brand"><SiteMark {name} {logo} {hide_name} /></span></div>
       <div class="content">
         <span class="button primary"><Icon icon={Upload} />{m.shell_upload()}</span>
         <span class="selected">{m.shell_videos()}</span>

@@ -53,6 +53,7 @@
     allow_channels: m.channels_allow,
     allow_indexing: m.channels_indexing,
     show_views: m.channels_show_views,
+    hide_name: m.site_hide_name,
   };
 
   const list = $derived(session.isAdmin ? navigation.keep(`activity ${person ?? ''}`, createList) : null);

@@ -226,9 +226,10 @@
   media-preview-chapter-display {
     display: block;
     flex: 0 1 auto;
+    max-height: 2.5rem;
     overflow: hidden;
-    text-overflow: ellipsis;
-    white-space: nowrap;
+    text-align: start;
+    white-space: normal;
   }
 
   media-preview-chapter-display:not([mediapreviewchapter]) {
