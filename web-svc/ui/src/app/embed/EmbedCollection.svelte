@@ -8,7 +8,7 @@
   import { guestCollectionPath, watchPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import Frame from './Frame.svelte';
-  import { isOpenEntry } from './playerjs/open-access';
+  import { isOpenEntry, withoutRestricted } from './playerjs/open-access';
 
   interface Props {
     /** The id of a collection that everybody can open, or else the token of a guest link. */
@@ -20,7 +20,7 @@
 
   // A frame shows one collection as long as it exists.
   const source = untrack(() => (token ? { token } : { id }));
-  const playlist = new Playlist(source);
+  const playlist = new Playlist(source, undefined, window.parent === window ? undefined : withoutRestricted);
   const video = $derived(playlist.current);
   const page = $derived(token ? guestCollectionPath(token, video?.id) : watchPath(video?.id ?? '', undefined, undefined, id));
   const message = $derived.by(() => {

@@ -10,6 +10,9 @@ import { GuestLink } from './guest-link.svelte';
 /** A guest link, or a collection that everybody can open. */
 export type PlaylistSource = { token: string } | { id: string };
 
+/** Chooses the videos of a page that the list shows. */
+type Filter = (videos: Video[], source: PlaylistSource, password: string | null) => Promise<Video[]>;
+
 export class Playlist extends GuestLink<SharedCollection> {
   /** True after the first video, or after somebody has chosen one. It then starts by itself. */
   hasMoved: boolean = $state(false);
@@ -18,14 +21,16 @@ export class Playlist extends GuestLink<SharedCollection> {
   lost: string | null = $state(null);
 
   readonly #source: PlaylistSource;
+  readonly #filter: Filter | undefined;
   #chosen: string | undefined = $state();
   #pageCount = 1;
 
   /** `first` is the video to begin with. */
-  constructor(source: PlaylistSource, first?: string) {
+  constructor(source: PlaylistSource, first?: string, filter?: Filter) {
     super();
     this.#source = source;
     this.#chosen = first;
+    this.#filter = filter;
   }
 
   get videos(): Video[] {
@@ -93,7 +98,8 @@ export class Playlist extends GuestLink<SharedCollection> {
   /** A teacher who is signed in also gets hand-ins and other withheld videos, which must not play in front of the class. */
   async #loadPage(password: string | null, cursor: string | undefined, signal: AbortSignal): Promise<SharedCollection> {
     const page = await this.#loadWholePage(password, cursor, signal);
-    return { ...page, items: page.items.filter((video) => !isWithheldHere(video)) };
+    const shown = page.items.filter((video) => !isWithheldHere(video));
+    return { ...page, items: (await this.#filter?.(shown, this.#source, password)) ?? shown };
   }
 
   async #loadWholePage(password: string | null, cursor: string | undefined, signal: AbortSignal): Promise<SharedCollection> {

@@ -73,14 +73,16 @@ for (const site of ['with', 'without']) {
       await website.expectLockedOut();
     });
 
-    await test.step('a collection and its guest link end at a private shortcut', async () => {
+    await test.step('a collection and its guest link behave as if they had no private shortcut', async () => {
       const { id } = await admin.send('POST', '/collections', { title: 'Biology', visibility: 'private' });
       await admin.send('PATCH', `/videos/${member}`, { collection: id });
       await admin.send('POST', `/collections/${id}/videos`, { ids: [restricted[0]] });
       const expectOnlyFirst = async () => {
         await website.until('ready');
         await website.call('play');
-        await website.expectCutOff();
+        await website.until('ended');
+        await expect(admin.page.frameLocator('iframe').getByRole('option')).toHaveCount(1);
+        expect(await website.heard('error')).toEqual([]);
       };
       await website.embed(admin, `cs/${await addLink(admin, `/collections/${id}`, { password: PASSWORD })}`);
       await unlock(website);

@@ -48,6 +48,36 @@ export async function isOpenEntry(id: string, source: PlaylistSource, password: 
   return false;
 }
 
+/**
+ * Leaves out the entries that strangers do not get. At such an entry, both an error and silence would tell the embedding page of it.
+ * A collection that strangers cannot open stays whole, because the page hears nothing of it at all.
+ */
+export async function withoutRestricted(videos: Video[], source: PlaylistSource, password: string | null): Promise<Video[]> {
+  // Everybody who opens a collection gets its own videos and its loans.
+  const isMember = ({ collection, loan }: Video): boolean => 'id' in source && (collection === source.id || Boolean(loan));
+  const doubtful = new Set(videos.filter((video) => video.visibility !== 'public' && !isMember(video)).map(({ id }) => id));
+  let cursor: string | undefined;
+  while (doubtful.size > 0) {
+    const page = await unlessGone(loadPage(source, password, cursor));
+    if (!page) return videos;
+    for (const video of page.items.filter(({ id }) => doubtful.has(id))) {
+      if (await unlessGone(confirmOpen(video))) doubtful.delete(video.id);
+    }
+    cursor = page.next_cursor ?? undefined;
+    if (!cursor) break;
+  }
+  return videos.filter(({ id }) => !doubtful.has(id));
+}
+
+async function unlessGone<Answer>(request: Promise<Answer>): Promise<Answer | null> {
+  try {
+    return await request;
+  } catch (error) {
+    if (isGone(error)) return null;
+    throw error;
+  }
+}
+
 /** Without accounts, the server's own machine is an administrator even without a cookie. oEmbed always answers as to a stranger. */
 async function confirmOpen({ id, can_manage }: Video, collection?: string): Promise<boolean> {
   if (!can_manage) return true;
