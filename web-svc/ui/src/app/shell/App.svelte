@@ -24,6 +24,7 @@
   import { site } from '../../components/branding/site.svelte';
   import { uploadStatus } from '../../video/file-sender/upload-status.svelte';
   import { dropFirstPlayer, expectAdoption } from '../../video/player/start/first-player';
+  import { openVideo } from '../watch/open-video.svelte';
   import { prepareCode, prepareVideo } from '../watch/prepare';
 
   interface Props {
@@ -83,6 +84,7 @@
       if (left && (await navigation.beforeLeaving?.()) === false) return navigation.go(left);
       if (route !== navigation.route) return;
       shown = { route, path: location.pathname, Page: Page as Component<Route> };
+      openVideo.follow(route, shown.Page);
       await tick();
       navigation.shown(main);
       expectAdoption();
@@ -167,7 +169,8 @@
 {#if shown}
   {@const { Page, route, path } = shown}
   <Frame page={route.page} bind:main>
-    {#key path}<Page {...route} />{/key}
+    {#if route.page !== 'watch'}{#key path}<Page {...route} />{/key}{/if}
+    {#each openVideo.page ? [openVideo.page] : [] as opened (opened.route.id)}<opened.Page {...opened.route} />{/each}
   </Frame>
   <Toast />
 {:else if failure}

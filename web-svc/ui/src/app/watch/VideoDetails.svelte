@@ -28,6 +28,7 @@
   import Description from '../../video/details/Description.svelte';
   import Progress from '../../video/status/Progress.svelte';
   import type { WatchedVideo } from '../../video/details/watched-video.svelte';
+  import { openVideo } from './open-video.svelte';
 
   interface Props {
     video: Video;
@@ -101,6 +102,8 @@
     const { id, state } = video;
     const title = video.title || m.shell_untitled();
     if (!(await deleting.run(() => watched.delete()))) return;
+    // Otherwise, it would play on in the small player.
+    openVideo.playsOn = null;
     navigation.go('/');
     const undo = async (): Promise<void> => {
       await restoreVideo(id);

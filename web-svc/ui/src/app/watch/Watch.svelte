@@ -1,7 +1,7 @@
 <script lang="ts">
   import { ChevronDown, VideoOff } from 'lucide';
   import { onMount, untrack, type Snippet } from 'svelte';
-  import { isPlayable, isWaitingHandIn } from '../../api/video';
+  import { isPlayable, isWaitingHandIn, loadedGenerations } from '../../api/video';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
@@ -23,8 +23,10 @@
   import { linkedStart_s } from '../../video/details/resume-point';
   import { isPortrait, startsByItself, THEATRE } from './first-look';
   import NoVideo from './NoVideo.svelte';
+  import { openVideo } from './open-video.svelte';
   import ResumeNote from './ResumeNote.svelte';
   import SiteLine from './SiteLine.svelte';
+  import SmallPlayerBar from './SmallPlayerBar.svelte';
   import VideoDetails from './VideoDetails.svelte';
   import { WatchedVideo } from '../../video/details/watched-video.svelte';
 
@@ -53,6 +55,7 @@
   const player = new PlayerState();
   const video = $derived(watched.video);
   const resume_s = $derived(video ? (resumeAt?.((video.duration_ms ?? 0) / 1000) ?? watched.resume_s) : 0);
+  const { isSmall } = $derived(openVideo);
   const autoplay = untrack(() => Boolean(cover) || startsByItself(comment));
 
   /** Everything else waits for the first picture, but not for ever. */
@@ -86,10 +89,12 @@
 
   onMount(() => {
     void watched.load();
+    openVideo.playsOn = playsOn;
     const timer = setTimeout(() => (isLate = true), needsReserve ? SLOW_LINE_PATIENCE_MS : PATIENCE_MS);
     return () => {
       clearTimeout(timer);
       watched.close();
+      if (openVideo.playsOn === playsOn) openVideo.playsOn = null;
       void prepared?.player.then((unused) => unused?.player.destroy());
     };
   });
@@ -110,6 +115,29 @@
     const { media } = player;
     return media ? untrack(() => keepPosition(media, save)) : undefined;
   });
+
+  $effect(() => {
+    player.isSmall = isSmall;
+    // The small player has no room for an explanation.
+    if (isSmall && (watched.gone || watched.error || (video && !isPlayable(video)))) openVideo.close();
+  });
+
+  /** The next page shows the position, so it is saved as if the video had stopped. */
+  function playsOn(): boolean {
+    const { media } = player;
+    const isWatched = (player.isPlaying && player.hasPicture) || (media !== null && document.pictureInPictureElement === media);
+    if (!media || !isWatched || launch.token || !('popover' in media)) return false;
+    save(media.currentTime, loadedGenerations.get(media));
+    return true;
+  }
+
+  /** In the top layer, it is fixed to the window. Inside the page's container, it would scroll away in many browsers. */
+  function float(element: HTMLElement): (() => void) | undefined {
+    if (!isSmall) return undefined;
+    element.popover = 'manual';
+    element.showPopover();
+    return () => (element.popover = null);
+  }
 
   /** Waits for the panel, too. Comments that moved into its tab later would lose their scroll position. */
   async function loadComments(): Promise<typeof import('../../library/comments/Comments.svelte') | null> {
@@ -146,7 +174,7 @@
 </script>
 
 <svelte:head>
-  <title>{pageTitle(watched.gone ? goneTitle : video?.title || m.shell_untitled())}</title>
+  {#if !isSmall}<title>{pageTitle(watched.gone ? goneTitle : video?.title || m.shell_untitled())}</title>{/if}
 </svelte:head>
 
 {#snippet gone()}
@@ -177,7 +205,7 @@
     <TryAgain onLoad={() => void watched.load()} />
   </Notice>
 {:else}
-  <div class="watch" class:portrait={isPortrait(video)} data-theatre={inTheatre || undefined}>
+  <div class={isSmall ? 'small-player' : 'watch'} class:portrait={isPortrait(video)} data-theatre={inTheatre || undefined} {@attach float}>
     <div class="player">
       {#if !video}
         <div class="room" role="status" aria-label={m.watch_loading()}></div>
@@ -196,7 +224,7 @@
           onChapters={showChapters}
           onMissing={() => watched.renew()}
         />
-        {#if start_s === undefined && resume_s > 0}<ResumeNote {player} from_s={resume_s} />{/if}
+        {#if start_s === undefined && resume_s > 0 && !isSmall}<ResumeNote {player} from_s={resume_s} />{/if}
       {:else}
         {#await loadOrExplain(() => import('../../video/status/Pending.svelte'))}
           <div class="room"></div>
@@ -206,49 +234,57 @@
       {/if}
       <a class="icon-button leave over-picture" href="/" aria-label={m.watch_leave()} onclick={leave}><Icon icon={ChevronDown} /></a>
     </div>
-    <div class="below">
-      {#if session.signedOut}<SiteLine />{/if}
-      {@render note?.(player)}
-      {#await grade then loaded}
-        {#if loaded}<loaded.default {id} {player} />{/if}
-      {/await}
-      {#if video}<VideoDetails {video} {watched} {player} />{/if}
-      <!-- On narrow pages, the panel moves this element into a tab. It has to be the last one here. -->
-      <div bind:this={discussion}>
-        {#await comments then loaded}
-          {#if video && loaded}
-            <loaded.default
-              {video}
-              {player}
-              {collection}
-              {comment}
-              onChange={() => watched.renew()}
-              onContent={(hasContent) => (hasComments = hasContent)}
-              onReveal={() => (wantsComments = true)}
-            />
-          {/if}
-        {/await}
-      </div>
-    </div>
-    <aside class="side" aria-label={m.watch_side()} bind:this={side}>
-      {#if video && panel}
-        {#await panel then loaded}
-          {#if loaded}
-            <loaded.default
-              {video}
-              {player}
-              {collection}
-              {q}
-              {start_s}
-              wanted={wantsComments ? ['comments', tab] : [tab]}
-              comments={hasComments ? discussion : undefined}
-              {isForFeedback}
-              onTab={choose}
-              onChange={(changed) => watched.replace(changed)}
-            />
-          {/if}
-        {/await}
-      {/if}
-    </aside>
+    {#if !isSmall}
+      {@render rest()}
+    {:else if video}
+      <SmallPlayerBar {video} {player} {collection} />
+    {/if}
   </div>
 {/if}
+
+{#snippet rest()}
+  <div class="below">
+    {#if session.signedOut}<SiteLine />{/if}
+    {@render note?.(player)}
+    {#await grade then loaded}
+      {#if loaded}<loaded.default {id} {player} />{/if}
+    {/await}
+    {#if video}<VideoDetails {video} {watched} {player} />{/if}
+    <!-- On narrow pages, the panel moves this element into a tab. It has to be the last one here. -->
+    <div bind:this={discussion}>
+      {#await comments then loaded}
+        {#if video && loaded}
+          <loaded.default
+            {video}
+            {player}
+            {collection}
+            {comment}
+            onChange={() => watched.renew()}
+            onContent={(hasContent) => (hasComments = hasContent)}
+            onReveal={() => (wantsComments = true)}
+          />
+        {/if}
+      {/await}
+    </div>
+  </div>
+  <aside class="side" aria-label={m.watch_side()} bind:this={side}>
+    {#if video && panel}
+      {#await panel then loaded}
+        {#if loaded}
+          <loaded.default
+            {video}
+            {player}
+            {collection}
+            {q}
+            {start_s}
+            wanted={wantsComments ? ['comments', tab] : [tab]}
+            comments={hasComments ? discussion : undefined}
+            {isForFeedback}
+            onTab={choose}
+            onChange={(changed) => watched.replace(changed)}
+          />
+        {/if}
+      {/await}
+    {/if}
+  </aside>
+{/snippet}

@@ -6,6 +6,7 @@ import { cutPath, editPath, parseRoute, type Route } from '../../utilities/routi
 import { session } from '../../api/session.svelte';
 import type { PreparedPlayer } from '../../video/player/engine';
 import { linkedStart_s, resumeAt_s } from '../../video/details/resume-point';
+import { openVideo } from './open-video.svelte';
 
 /** A pointer that only passes over a card does not load the video. */
 const HOVER_MS = 80;
@@ -41,7 +42,7 @@ export function prepareVideo(event: Event): void {
   clearTimeout(timer);
   if (!(link instanceof HTMLAnchorElement) || link.origin !== location.origin) return;
   const route = parseRoute(link.pathname, link.search, link.hash);
-  if (route.page !== 'watch' || link.pathname === location.pathname) return;
+  if (route.page !== 'watch' || route.id === openVideo.page?.route.id) return;
   // These pages save their changes when somebody leaves them, and the video must be loaded after that.
   if ([editPath(route.id), cutPath(route.id)].includes(location.pathname)) return;
   void loadCode();

@@ -18,6 +18,10 @@
   const { video, playlist }: Props = $props();
 
   const player = new PlayerState();
+
+  $effect(() => {
+    player.next = playlist.hasNext ? { title: '', isAutomatic: false, open: () => void playlist.playNext() } : null;
+  });
 </script>
 
 <div class="picture">

@@ -4,25 +4,30 @@
   import { captionName } from '../../api/captions/caption-names';
   import { isEncoded, thumbnailUrl, type Playback, type Video } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
-  import { formatLeft } from '../../utilities/format';
+  import { formatLeft, formatNumber } from '../../utilities/format';
   import { singleKeys } from '../../utilities/keyboard/single-keys.svelte';
   import { loadOrExplain } from '../../utilities/load-code';
   import { m } from '../../paraglide/messages';
   import { reportPlayed } from './network/played-reports';
   import { CaptionChoice, LIVE_LANGUAGE, liveCaption } from './captions/captions.svelte';
   import { addChapterTrack, chapterAt } from './chapters';
-  import { isForFocusedControl, perform } from './controls/actions';
+  import { isForFocusedControl, perform, stepFrame } from './controls/actions';
   import Controls from './controls/Controls.svelte';
   import { doubleTap } from './controls/double-tap';
+  import { HELD_RATE, speedUpWhileHeld } from './controls/hold';
   import { actionFor, JUMP_S, type PlayerAction } from './controls/shortcuts';
   import { audioToChoose, DescriptionChoice, hasDescribedAudio, isDescribed, unlockSpeech } from './descriptions/description-choice.svelte';
   import LockScreen from './device/LockScreen.svelte';
   import { hideControlsOnTap } from './device/paused-taps';
+  import { rememberedQuality, rememberQuality } from './device/picked-quality';
+  import { inheritPictureInPicture } from './device/picture-in-picture';
+  import { neighbourSpeed, rememberSpeed, setSpeed } from './device/speed';
   import { revealWhenTurned } from './device/turned-phone';
   import { editionOf } from './edition';
   import type { PreparedPlayer } from './engine';
   import { Loader } from './loader.svelte';
   import { playerLanguage, spinOnlyWhileLoading } from './media-chrome';
+  import NextCountdown from './NextCountdown.svelte';
   import type { PlayerState } from './player-state.svelte';
   import PlayerError from './PlayerError.svelte';
   import type { FirstPlayer } from './start/first-player';
@@ -138,7 +143,16 @@
   });
   $effect(() => doubleTap((direction) => act({ do: 'seek-by', seconds: direction * JUMP_S }))(stage));
   $effect(() => (controller && media && player.hasPicture ? hideControlsOnTap(controller, media) : undefined));
-  $effect(() => (embeddedFrom ? undefined : revealWhenTurned(stage)));
+  $effect(() => (embeddedFrom || player.isSmall ? undefined : revealWhenTurned(stage)));
+  $effect(() => (media && !isLive ? speedUpWhileHeld(stage, media, showHold) : undefined));
+  $effect(() => (media ? inheritPictureInPicture(media) : undefined));
+
+  // A broadcast and a video that is still being encoded need the automatic choice to keep up.
+  $effect(() => {
+    if (!player.hasData || isLive || !isEncoded(video) || loader.pickedQuality !== null) return;
+    const quality = rememberedQuality(loader.qualities);
+    if (quality) untrack(() => loader.choose(quality.trackId));
+  });
 
   $effect(() => {
     const index = dueAudio;
@@ -154,14 +168,16 @@
 
   function onKeyDown(event: KeyboardEvent): void {
     if (event.defaultPrevented || !singleKeys.allow(event) || isForFocusedControl(event)) return;
+    // The keys belong to the page that somebody is browsing.
+    if (player.isSmall && !ownsArrows()) return;
     const action = actionFor(event);
-    if (action?.do === 'volume-by' && !ownsArrows()) return;
+    if ((action?.do === 'volume-by' || action?.do === 'seek-to-edge') && !ownsArrows()) return;
     if (!action || (document.querySelector('dialog[open]') && !(helpOpen && action.do === 'help'))) return;
     event.preventDefault();
     act(action);
   }
 
-  /** Elsewhere on the page, the arrows up and down scroll. */
+  /** Elsewhere on the page, Home, End and the arrows up and down scroll. */
   function ownsArrows(): boolean {
     return embeddedFrom !== null || Boolean(document.fullscreenElement) || stage.contains(document.activeElement);
   }
@@ -170,8 +186,25 @@
     if (!media || !controller) return;
     if (action.do === 'help') void toggleHelp();
     else if (action.do === 'toggle-theatre') onTheatre();
+    else if (action.do === 'play-next') player.next?.open();
+    else if (action.do === 'step-frame') stepFrame(media, action.step, loader.frame_s);
+    else if (action.do === 'change-speed') show(changeSpeed(media, action.step));
     else if (action.do === 'toggle-descriptions') show(toggleDescriptions());
     else show(action.do === 'toggle-captions' ? toggleCaptions() : perform(action, media, controller, video.chapters));
+  }
+
+  function changeSpeed(element: HTMLVideoElement, step: 1 | -1): string {
+    const rate = neighbourSpeed(player.rate, step);
+    setSpeed(element, rate);
+    // The event of the element comes too late for a quick second press.
+    player.rate = rate;
+    if (!isLive) rememberSpeed(rate);
+    return `${formatNumber(rate)}×`;
+  }
+
+  function showHold(isHeld: boolean): void {
+    clearTimeout(flashTimer);
+    flash = isHeld ? `${formatNumber(HELD_RATE)}×` : '';
   }
 
   async function toggleHelp(): Promise<void> {
@@ -205,6 +238,7 @@
   }
 
   function chooseQuality(trackId: number | null): void {
+    if (!isLive) rememberQuality(loader.qualities.find((quality) => quality.trackId === trackId));
     loader.choose(trackId);
     if (trackId !== null && loader.isAheadOfLadder) show(m.player_quality_later(), SENTENCE_MS);
   }
@@ -293,6 +327,7 @@
   {/if}
   {#if waitingFor}<div class="ahead" role="status" {...ALWAYS_SHOWN}>{waitingFor}</div>{/if}
   {#if flash}<div class="flash" role="status" {...ALWAYS_SHOWN}>{flash}</div>{/if}
+  {#if player.ended && player.next?.isAutomatic}<NextCountdown next={player.next} isSmall={player.isSmall} />{/if}
   {#if loader.failure}<PlayerError failure={loader.failure} onRetry={() => loader.retry()} />{/if}
 </media-controller>
 {#if 'mediaSession' in navigator}<LockScreen {video} {poster} {player} {total_s} {isLive} onAction={act} />{/if}

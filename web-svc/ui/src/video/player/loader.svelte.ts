@@ -20,6 +20,7 @@ const PATIENCE_MS = 2_000;
 const REJOIN_MS = 2_000;
 /** The `Retry-After` of a full server. */
 const QUEUE_PAUSE_MS = 5_000;
+const USUAL_FRAME_RATE = 30;
 
 interface Options {
   /** Without it, a broadcast starts at its edge. */
@@ -155,6 +156,11 @@ export class Loader {
   /** True if only the early quality exists at the current position. */
   get isAheadOfLadder(): boolean {
     return this.#engine?.isAheadOfLadder ?? false;
+  }
+
+  /** The length of a frame. Browsers that play HLS themselves do not tell it. */
+  get frame_s(): number {
+    return 1 / (this.#engine?.player?.getVariantTracks().find((track) => track.active)?.frameRate || USUAL_FRAME_RATE);
   }
 
   /** Null gives the choice back to the player. */

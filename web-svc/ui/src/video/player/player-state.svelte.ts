@@ -8,6 +8,14 @@ const EVENTS = ['play', 'playing', 'pause', 'timeupdate', 'seeking', 'seeked', '
 /** Longer than the short first segment of a video. */
 const RESERVE_S = 2;
 
+/** The video that follows. */
+export interface NextVideo {
+  title: string;
+  /** True if it begins by itself after a countdown. */
+  isAutomatic: boolean;
+  open(): void;
+}
+
 export class PlayerState {
   /** The media element, as soon as the player is in the page. */
   media: HTMLVideoElement | null = $state.raw(null);
@@ -29,6 +37,9 @@ export class PlayerState {
   hasReserve: boolean = $state(false);
   /** The moments that have comments. */
   marks: { time_s: number; onSelect(): void }[] = $state.raw([]);
+  next: NextVideo | null = $state.raw(null);
+  /** True while the video plays in a corner of another page. */
+  isSmall: boolean = $state(false);
   /** The part of the video that somebody has chosen last. */
   #chosen: { start_s: number; end_s: number } = $state.raw({ start_s: 0, end_s: 0 });
 

@@ -7,12 +7,12 @@
   import Thumbnail from '../../../video/cards/Thumbnail.svelte';
   import { formatVideoDate } from '../../../utilities/format';
   import { launch } from '../../../utilities/routing/launch';
-  import { focusedField, navigation } from '../../../utilities/routing/navigation.svelte';
   import { collectionPath, savedPath, watchPath } from '../../../utilities/routing/route';
   import { session } from '../../../api/session.svelte';
   import { m } from '../../../paraglide/messages';
   import type { PlayerState } from '../../../video/player/player-state.svelte';
   import { isWithheld, isWithheldHere } from '../../../video/audience/reach';
+  import { openVideo } from '../open-video.svelte';
   import { readAutoplay, saveAutoplay } from './autoplay';
   import { nextVideos, playsNext, type NextVideos } from './next-videos';
 
@@ -39,8 +39,7 @@
   const assignment = untrack(() => (wasWaiting ? (video.hand_in?.link ?? undefined) : undefined));
   const source = $derived(collection ?? video.loan?.collection ?? video.collection);
 
-  // The history keeps it, so it survives a reload, but is no part of a link that somebody passes on.
-  const openedFrom = (history.state as { list?: string } | null)?.list;
+  const openedFrom = untrack(() => openVideo.page?.list);
 
   $effect(() => {
     if (!session.settled) return;
@@ -54,10 +53,10 @@
   });
 
   $effect(() => {
-    const next = playsNext(videos ?? []);
-    // Do not leave the page while somebody is typing, such as a correction of the captions.
-    const isBusy = focusedField()?.value || document.querySelector('dialog[open]');
-    if (player.ended && autoplay && next && !isBusy && !wasWaiting) navigation.go(pathOf(next), list?.path);
+    const next = playsNext(others ?? videos ?? []);
+    const isAutomatic = autoplay && !others && !wasWaiting;
+    const open = (): void => next && openVideo.goOn(pathOf(next), others ? undefined : list?.path);
+    player.next = next && !launch.isOfVideo ? { title: next.title || m.shell_untitled(), isAutomatic, open } : null;
   });
 
   function pathOf(next: Video): string {

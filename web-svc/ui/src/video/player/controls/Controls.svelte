@@ -10,6 +10,7 @@
     Play,
     RectangleHorizontal,
     RotateCcw,
+    SkipForward,
     Speech,
     Volume2,
     VolumeX,
@@ -64,7 +65,7 @@
 <svelte:document onfullscreenchange={() => (isFullScreen = Boolean(document.fullscreenElement))} />
 
 <!-- The bar must not fade away under an open menu. -->
-<div class="controls" {...menuOpen ? { noautohide: '' } : {}}>
+<div class={['controls', { small: player.isSmall }]} {...menuOpen ? { noautohide: '' } : {}}>
   {#if !edge && player.duration_s > 0}<CommentMarks {player} />{/if}
   <media-time-range>
     <div class="peek" slot="preview">
@@ -80,6 +81,9 @@
       icon={player.ended ? RotateCcw : isPaused ? Play : Pause}
       onclick={() => onAction({ do: 'toggle-play' })}
     />
+    {#if player.next}
+      <BarButton class="next" label={m.player_next()} shortcut="Shift+N" icon={SkipForward} onclick={() => onAction({ do: 'play-next' })} />
+    {/if}
     <div class={['volume', { silent: player.muted }]}>
       <BarButton
         label={player.muted ? m.player_unmute() : m.player_mute()}
@@ -248,6 +252,10 @@
 
   .gap {
     flex: 1;
+  }
+
+  .small .buttons > :global(:not(.play, .again, .next, .volume)) {
+    display: none;
   }
 
   .buttons :global(.play .icon) {

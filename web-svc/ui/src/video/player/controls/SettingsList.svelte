@@ -1,6 +1,6 @@
 <script lang="ts">
   import { DropdownMenu, Portal } from 'bits-ui';
-  import { ALargeSmall, Check, ChevronLeft, Keyboard } from 'lucide';
+  import { ALargeSmall, Check, ChevronLeft, Keyboard, Repeat } from 'lucide';
   import { flushSync, tick } from 'svelte';
   import Icon from '../../../components/Icon.svelte';
   import { focusFirstEntry } from '../../../components/menu/menu-focus';
@@ -24,6 +24,7 @@
   let name: string | null = $state(null);
   let list: HTMLElement | null = $state(null);
   let isStyling = $state(false);
+  let loops = $derived(adjustable.player.media?.loop ?? false);
   const settings = $derived(settingsOf(adjustable));
   const chosen = $derived(settings.find((setting) => setting.name === name));
 
@@ -52,6 +53,11 @@
     flushSync();
     (usesKeyboard() ? button : adjustable.player.media)?.focus({ preventScroll: true });
     isStyling = true;
+  }
+
+  function setLoop(isOn: boolean): void {
+    const { media } = adjustable.player;
+    if (media) media.loop = loops = isOn;
   }
 
   function shownOf(setting: Setting): string {
@@ -104,6 +110,11 @@
         {/each}
         {#if adjustable.captions.length > 0}
           <DropdownMenu.Item class="menu-item" onSelect={showStyle}><Icon icon={ALargeSmall} />{m.player_style()}</DropdownMenu.Item>
+        {/if}
+        {#if !adjustable.edge}
+          <DropdownMenu.CheckboxItem class="menu-item" bind:checked={() => loops, setLoop}>
+            <Icon icon={Repeat} />{m.player_loop()}<span class="end"></span>{#if loops}<Icon icon={Check} />{/if}
+          </DropdownMenu.CheckboxItem>
         {/if}
         {#if hasKeyboard}
           <DropdownMenu.Item class="menu-item" onSelect={onHelp}>

@@ -14,7 +14,8 @@ export function perform(action: PlayerAction, media: HTMLVideoElement, controlle
     case 'seek-by':
       seekTo(media, media.currentTime + action.seconds);
       return m.player_seconds({ sign: action.seconds > 0 ? '+' : '−', count: Math.abs(action.seconds) });
-    case 'seek-to': {
+    case 'seek-to':
+    case 'seek-to-edge': {
       const [start, end] = seekable(media);
       seekTo(media, start + (end - start) * action.share);
       return formatDuration(media.currentTime * 1000);
@@ -46,6 +47,13 @@ export function perform(action: PlayerAction, media: HTMLVideoElement, controlle
     default:
       return null;
   }
+}
+
+/** Pauses, and shows the next or the previous frame. */
+export function stepFrame(media: HTMLVideoElement, step: 1 | -1, frame_s: number): void {
+  media.pause();
+  // In the middle of a frame, rounding cannot lead to its neighbour.
+  seekTo(media, (Math.floor(media.currentTime / frame_s) + step + 0.5) * frame_s);
 }
 
 /** True when a key press is meant for what has the focus, for example a text field or an open menu. */

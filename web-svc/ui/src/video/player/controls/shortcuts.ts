@@ -9,6 +9,10 @@ export type PlayerAction =
   | { do: 'seek-to'; share: number }
   | { do: 'seek-to-time'; time_s: number }
   | { do: 'go-to-chapter'; step: 1 | -1 }
+  | { do: 'seek-to-edge'; share: 0 | 1 }
+  | { do: 'step-frame'; step: 1 | -1 }
+  | { do: 'change-speed'; step: 1 | -1 }
+  | { do: 'play-next' }
   | { do: 'volume-by'; share: number }
   | { do: 'toggle-mute' }
   | { do: 'toggle-captions' }
@@ -23,6 +27,7 @@ export interface KeyPress {
   altKey: boolean;
   ctrlKey: boolean;
   metaKey: boolean;
+  shiftKey?: boolean;
 }
 
 export function actionFor(press: KeyPress): PlayerAction | null {
@@ -30,6 +35,8 @@ export function actionFor(press: KeyPress): PlayerAction | null {
   const typesBracket = !press.metaKey && (press.altKey || !press.ctrlKey);
   if (press.key === '[' && typesBracket) return { do: 'go-to-chapter', step: -1 };
   if (press.key === ']' && typesBracket) return { do: 'go-to-chapter', step: 1 };
+  if (press.key === '<' && typesBracket) return { do: 'change-speed', step: -1 };
+  if (press.key === '>' && typesBracket) return { do: 'change-speed', step: 1 };
   if (press.altKey || press.ctrlKey || press.metaKey) return null;
   if (/^[0-9]$/.test(press.key)) return { do: 'seek-to', share: Number(press.key) / 10 };
   switch (press.key.toLowerCase()) {
@@ -44,6 +51,16 @@ export function actionFor(press: KeyPress): PlayerAction | null {
       return { do: 'seek-by', seconds: -5 };
     case 'arrowright':
       return { do: 'seek-by', seconds: 5 };
+    case ',':
+      return { do: 'step-frame', step: -1 };
+    case '.':
+      return { do: 'step-frame', step: 1 };
+    case 'home':
+      return { do: 'seek-to-edge', share: 0 };
+    case 'end':
+      return { do: 'seek-to-edge', share: 1 };
+    case 'n':
+      return press.shiftKey ? { do: 'play-next' } : null;
     case 'arrowup':
       return { do: 'volume-by', share: 0.1 };
     case 'arrowdown':
@@ -70,7 +87,7 @@ export function actionFor(press: KeyPress): PlayerAction | null {
 /** The keys that a focused control needs for itself: all keys of a text field or a menu, some of a button, a link or a slider. */
 export function belongsToControl(tagName: string, type: string, role: string, key: string): boolean {
   const tag = tagName.toLowerCase();
-  const isArrow = key.startsWith('Arrow');
+  const isArrow = key.startsWith('Arrow') || key === 'Home' || key === 'End';
   const isPress = key === ' ' || key === 'Enter';
   if (tag === 'textarea' || tag === 'select' || role === 'textbox' || role.startsWith('menu')) return true;
   if (tag === 'input') return type === 'range' ? isArrow : type === 'checkbox' || type === 'radio' ? isArrow || isPress : true;

@@ -20,3 +20,8 @@ export function setSpeed(media: HTMLMediaElement, rate: number): void {
   media.defaultPlaybackRate = rate;
   media.playbackRate = rate;
 }
+
+/** The next speed of the menu. At its ends, the speed stays. */
+export function neighbourSpeed(rate: number, step: 1 | -1): number {
+  return (step > 0 ? RATES.find((other) => other > rate) : RATES.findLast((other) => other < rate)) ?? rate;
+}
