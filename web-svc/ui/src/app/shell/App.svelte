@@ -170,7 +170,7 @@
   {@const { Page, route, path } = shown}
   <Frame page={route.page} bind:main>
     {#if route.page !== 'watch'}{#key path}<Page {...route} />{/key}{/if}
-    {#each openVideo.page ? [openVideo.page] : [] as opened (opened.route.id)}<opened.Page {...opened.route} />{/each}
+    {#each openVideo.page ? [openVideo.page] : [] as opened (opened.key)}<opened.Page {...opened.route} />{/each}
   </Frame>
   <Toast />
 {:else if failure}

@@ -34,6 +34,7 @@ export const PAGES: { [Name in Route['page']]: Loader<Name> } = {
   live: () => import('../../library/live/page/StreamPage.svelte'),
   'guest-stream': () => import('../../library/live/page/GuestStream.svelte'),
   machines: () => import('../../site/machines/Machines.svelte'),
+  moderation: () => import('../../site/people/moderation/Moderation.svelte'),
   people: () => import('../../site/people/People.svelte'),
   classes: () => import('../../site/people/classes/Classes.svelte'),
   'year-end': () => import('../../site/people/year-end/YearEnd.svelte'),

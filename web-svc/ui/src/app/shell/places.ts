@@ -16,6 +16,7 @@ import {
 } from 'lucide';
 import type { Route } from '../../utilities/routing/route';
 import { session } from '../../api/session.svelte';
+import { site } from '../../components/branding/site.svelte';
 import { m } from '../../paraglide/messages';
 import { isUsed } from './used-places.svelte';
 
@@ -73,8 +74,10 @@ function administration(): Place {
   const settings = link('settings', m.site_title());
   const people = link('people', m.shell_people());
   const ofEverySite = [settings, link('machines', m.machines_title()), link('webhooks', m.webhooks_title())];
+  const { allow_account_requests, allow_reports } = site.current;
+  const moderation = allow_account_requests || allow_reports ? [link('moderation', m.moderation_title())] : [];
   const tabs = session.hasAccount
-    ? [people, link('activity', m.shell_activity()), ...ofEverySite, link('platforms', m.lti_platforms())]
+    ? [people, ...moderation, link('activity', m.shell_activity()), ...ofEverySite, link('platforms', m.lti_platforms())]
     : ofEverySite;
   const names = { name: m.shell_administration(), shortName: m.shell_administration_short() };
   return { ...(session.hasAccount ? people : settings), ...names, icon: SlidersHorizontal, isInBar: false, tabs };

@@ -86,7 +86,11 @@
   <form id={formId} class="form" onsubmit={submit}>
     <p class="muted">{count === 1 ? selected[0]?.title : m.studio_videos({ count })}</p>
     {#if part === 'audience'}
-      <Audience value={audience} home={selected.every(({ collection }) => collection === selected[0]?.collection) ? selected[0]?.home : null} onChange={(value) => (audience = value)} />
+      <Audience
+        value={audience}
+        home={selected.every(({ collection }) => collection === selected[0]?.collection) ? selected[0]?.home : null}
+        onChange={(value) => (audience = value)}
+      />
       {#if !audience.visibility}<p class="muted">{m.studio_mixed()}</p>{/if}
       {#if selected.some((video) => video.home)}<p class="muted">{m.studio_collection_adds()}</p>{/if}
       {#if selected.some((video) => video.allow_download)}

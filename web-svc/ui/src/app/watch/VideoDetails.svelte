@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { Bookmark, BookmarkCheck, Captions, ChartNoAxesColumn, Clock, Download, Ellipsis, Info, Link, Pencil, Replace, Scissors, Share2, Star, Trash2 } from 'lucide';
+  import { Bookmark, BookmarkCheck, Captions, ChartNoAxesColumn, Clock, Download, Ellipsis, Flag, Info, Link, Pencil, Replace, Scissors, Share2, Star, Trash2 } from 'lucide';
   import { AUDIENCES } from '../../api/library/audiences';
   import { restoreVideo } from '../../api/client';
   import { attendanceOf, authorOf, canBeCut, isAhead, isGrowing, noticesOf, pendingEdit, shownDateOf, tagsOf, type Video } from '../../api/video';
@@ -28,6 +28,8 @@
   import Description from '../../video/details/Description.svelte';
   import Progress from '../../video/status/Progress.svelte';
   import type { WatchedVideo } from '../../video/details/watched-video.svelte';
+  import { site } from '../../components/branding/site.svelte';
+  import LikeButton from './LikeButton.svelte';
   import { openVideo } from './open-video.svelte';
 
   interface Props {
@@ -48,6 +50,8 @@
   const second = $derived(Math.floor(player.linkTime_s));
   const needsRelease = $derived(Boolean(video.hand_in) || video.audience?.withheld === 'draft');
   const release = $derived(needsRelease ? loadOrExplain(() => import('./Release.svelte')) : null);
+  const mayReport = $derived(site.current.allow_reports && session.hasAccount && !video.can_manage);
+  let isReporting = $state(false);
   let detailsOpen = $state(false);
   // The parts that only managers see would delay the first picture for everybody.
   let TechnicalDetails: (typeof import('./TechnicalDetails.svelte'))['default'] | undefined = $state.raw();
@@ -60,6 +64,7 @@
     },
     ...(session.mayUpload ? [collectEntry(video, (changed) => watched.replace(changed))] : []),
     ...(session.isAdmin ? [{ label: m.channels_feature(), icon: Star, onSelect: () => void feature() }] : []),
+    ...(mayReport ? [{ label: m.moderation_report(), icon: Flag, onSelect: () => (isReporting = true) }] : []),
   ]);
   const entries = $derived.by((): MenuEntry[] => {
     if (launch.token) return video.can_manage ? ownerEntries() : [];
@@ -157,6 +162,7 @@
       <CaptionProgress {video} />
     </div>
     <div class="actions">
+      {#if site.current.allow_likes && !launch.token}<LikeButton id={video.id} />{/if}
       {#if !launch.token}<button class="button" type="button" onclick={share}><Icon icon={Share2} />{m.watch_share()}</button>{/if}
       {#if session.user && !launch.token}
         <button class="button" type="button" aria-pressed={video.saved ?? false} onclick={() => void toggleSaved()}>
@@ -203,6 +209,11 @@
   {/if}
 </article>
 
+{#if isReporting}
+  {#await loadOrExplain(() => import('../../library/comments/ReportDialog.svelte')) then loaded}
+    {#if loaded}<loaded.default video={video.id} bind:open={isReporting} />{/if}
+  {/await}
+{/if}
 {#if TechnicalDetails && video.can_manage}<TechnicalDetails {video} bind:open={detailsOpen} />{/if}
 
 <style>

@@ -17,6 +17,7 @@
   import LazyPlayer from '../../video/player/LazyPlayer.svelte';
   import { PlayerState } from '../../video/player/player-state.svelte';
   import { pageTitle } from '../../components/branding/site.svelte';
+  import { readsComments } from '../../library/comments/readers';
   import type { Tab } from './panel/SidePanel.svelte';
   import { takePrepared } from './prepare';
   import { keepPosition, storePosition } from '../../video/details/resume';
@@ -69,7 +70,7 @@
   const isLineFree = $derived(needsReserve ? player.hasReserve : hasStarted);
   const isPanelDue = $derived(isLineFree || isLate || Boolean(comment) || (video !== null && !isPlayable(video)));
   const panel = $derived(isPanelDue ? loadOrExplain(() => import('./panel/SidePanel.svelte')) : null);
-  const areCommentsDue = $derived(session.user !== null && isPanelDue);
+  const areCommentsDue = $derived(readsComments(video) && isPanelDue);
   const comments = $derived(areCommentsDue ? loadComments() : null);
   const mayCount = $derived(session.hasCourses && !launch.token);
   const grade = $derived(mayCount ? loadOrExplain(() => import('../../site/lti/grades/WebsiteGrade.svelte')) : null);
@@ -237,18 +238,22 @@
     {#if !isSmall}
       {@render rest()}
     {:else if video}
-      <SmallPlayerBar {video} {player} {collection} />
+      <SmallPlayerBar {video} {player} {collection} {gradeNote} />
     {/if}
   </div>
 {/if}
+
+{#snippet gradeNote()}
+  {#await grade then loaded}
+    {#if loaded}<loaded.default {id} {player} />{/if}
+  {/await}
+{/snippet}
 
 {#snippet rest()}
   <div class="below">
     {#if session.signedOut}<SiteLine />{/if}
     {@render note?.(player)}
-    {#await grade then loaded}
-      {#if loaded}<loaded.default {id} {player} />{/if}
-    {/await}
+    {@render gradeNote()}
     {#if video}<VideoDetails {video} {watched} {player} />{/if}
     <!-- On narrow pages, the panel moves this element into a tab. It has to be the last one here. -->
     <div bind:this={discussion}>

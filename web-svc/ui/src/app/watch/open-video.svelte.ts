@@ -10,11 +10,28 @@ import { parseRoute, type Route } from '../../utilities/routing/route';
 type WatchRoute = Extract<Route, { page: 'watch' }>;
 
 /** Pages for browsing. The others have a player or a form of their own, or another frame. */
-const KEEP_PLAYING: Route['page'][] = ['home', 'videos', 'search', 'history', 'collections', 'collection', 'channels', 'channel', 'saved', 'about'];
+const KEEP_PLAYING: Route['page'][] = [
+  'home',
+  'videos',
+  'search',
+  'history',
+  'collections',
+  'collection',
+  'channels',
+  'channel',
+  'saved',
+  'about',
+  'studio',
+  'questions',
+  'account',
+  'help',
+];
 
 interface Opened {
   Page: Component<Route>;
   route: WatchRoute;
+  /** The page is created anew when this changes. */
+  key: string;
   /** With its query. */
   address: string;
   /** The address of the list from which it was opened. */
@@ -32,7 +49,8 @@ class OpenVideo {
     if (route.page === 'watch') {
       // The history keeps the list, so it survives a reload, but is no part of a link that somebody passes on.
       const list = (history.state as { list?: string } | null)?.list;
-      this.page = { Page, route, address: navigation.path, list };
+      const isSame = this.page?.route.id === route.id && (!this.isSmall || this.page.route.collection === route.collection);
+      this.page = { Page, route, key: isSame && this.page ? this.page.key : keyOf(route), address: navigation.path, list };
       this.isSmall = false;
     } else if (this.page && KEEP_PLAYING.includes(route.page) && (this.isSmall || this.playsOn?.())) {
       this.isSmall = true;
@@ -45,7 +63,7 @@ class OpenVideo {
   goOn(address: string, list: string | undefined): void {
     const { pathname, search } = new URL(address, location.origin);
     const route = parseRoute(pathname, search);
-    if (this.page && this.isSmall && route.page === 'watch') this.page = { ...this.page, route, address, list };
+    if (this.page && this.isSmall && route.page === 'watch') this.page = { ...this.page, route, key: keyOf(route), address, list };
     else navigation.go(address, list);
   }
 
@@ -53,6 +71,11 @@ class OpenVideo {
     this.page = null;
     this.isSmall = false;
   }
+}
+
+/** The collection chooses the loan, and the attendance for which the video counts. */
+function keyOf({ id, collection }: WatchRoute): string {
+  return `${id} ${collection ?? ''}`;
 }
 
 export const openVideo = new OpenVideo();

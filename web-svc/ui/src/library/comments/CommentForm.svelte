@@ -14,19 +14,24 @@
     label: string;
     action: string;
     text?: string;
-    onSend(text: string): Promise<void>;
+    /** True shows the notice that visitors will read the text. `onSend` learns if it was shown. */
+    isPublic?: boolean;
+    onSend(text: string, isPublic: boolean): Promise<void>;
     /** A form that can be cancelled takes the focus. */
     onCancel?(): void;
     /** Further choices. */
     children?: Snippet;
   }
-  let { label, action, text = $bindable(''), onSend, onCancel, children }: Props = $props();
+  let { label, action, text = $bindable(''), isPublic = false, onSend, onCancel, children }: Props = $props();
 
   const attempt = new Attempt();
   let field: HTMLTextAreaElement | undefined = $state();
 
   /** The text that somebody wanted to send without a connection. A failed request is not repeated, because it may have arrived. */
   let waiting: string | null = $state(null);
+
+  /** The discussion can become public while a text waits for the connection. */
+  let wasNoticeShown = false;
 
   onMount(() => connection.whenBack(() => void sendWaiting()));
 
@@ -48,13 +53,14 @@
     if (attempt.busy || !text.trim()) return false;
     // The button stays disabled until the field has text again.
     if (usesKeyboard()) field?.focus();
+    wasNoticeShown = isPublic;
     waiting = connection.isLost ? text : null;
     return waiting === null && deliver();
   }
 
   async function deliver(): Promise<boolean> {
     const sent = text;
-    const isSent = await attempt.run(() => onSend(sent));
+    const isSent = await attempt.run(() => onSend(sent, isPublic && wasNoticeShown));
     if (isSent && text === sent) text = '';
     return isSent;
   }
@@ -74,6 +80,7 @@
     bind:value={text}
     bind:this={field}
     onkeydown={sendWithKeys}></textarea>
+  {#if isPublic}<p class="muted">{m.comments_public_notice()}</p>{/if}
   <div class="row">
     {@render children?.()}
     <div class="form-buttons">

@@ -1,8 +1,10 @@
 <!-- One comment with its menu, without its replies. -->
 <script lang="ts">
-  import { Check, Ellipsis, EyeOff, Lock, Pencil, Pin, Trash2 } from 'lucide';
+  import { Check, Ellipsis, EyeOff, Flag, Globe, Lock, Pencil, Pin, Trash2 } from 'lucide';
   import { changeComment, deleteComment, type Comment } from '../../api/library/comments';
   import Avatar from '../../components/Avatar.svelte';
+  import { session } from '../../api/session.svelte';
+  import { site } from '../../components/branding/site.svelte';
   import Dialog from '../../components/Dialog.svelte';
   import Icon from '../../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../../components/menu/Menu.svelte';
@@ -17,6 +19,7 @@
   import { authorOf } from './comment-author';
   import CommentForm from './CommentForm.svelte';
   import type { OpenDiscussion } from './open-discussion.svelte';
+  import ReportDialog from './ReportDialog.svelte';
 
   interface Props {
     comment: Comment;
@@ -31,6 +34,7 @@
   let isEditing = $state(false);
   let draft = $state('');
   let isAsking = $state(false);
+  let isReporting = $state(false);
 
   const manages = $derived(open.page?.discussion.can_manage ?? false);
   const author = $derived(authorOf(comment));
@@ -49,6 +53,8 @@
       });
     }
     if (is_own || manages) all.push({ label: m.comments_delete(), icon: Trash2, danger: true, onSelect: () => (isAsking = true) });
+    else if (site.current.allow_reports && session.hasAccount)
+      all.push({ label: m.moderation_report(), icon: Flag, onSelect: () => (isReporting = true) });
     return all;
   });
 
@@ -126,6 +132,9 @@
       {#if comment.pinned}<span class="badge"><Icon icon={Pin} />{m.comments_pinned()}</span>{/if}
       {#if comment.answered}<span class="badge"><Icon icon={Check} />{m.comments_answered()}</span>{/if}
       {#if isFirst && comment.private}<span class="badge"><Icon icon={Lock} />{m.comments_private()}</span>{/if}
+      {#if comment.public && open.page?.discussion.public && session.user}<span class="badge">
+          <Icon icon={Globe} />{m.comments_public()}
+        </span>{/if}
       {#if isFirst && comment.hidden}<span class="badge warning"><Icon icon={EyeOff} />{m.comments_hidden()}</span>{/if}
     </div>
     {#if isEditing}
@@ -133,6 +142,7 @@
         label={m.comments_your_text()}
         action={m.shell_save()}
         bind:text={draft}
+        isPublic={comment.public && open.page?.discussion.public}
         onSend={save}
         onCancel={() => (isEditing = false)}
       />
@@ -153,6 +163,7 @@
   {#if entries.length > 0}<Menu label={m.comments_options_of({ name: author })} {entries}><Icon icon={Ellipsis} /></Menu>{/if}
 </div>
 
+{#if isReporting}<ReportDialog video={open.video} comment={comment.id} bind:open={isReporting} />{/if}
 {#if isAsking}
   <Dialog title={m.comments_delete_title()} bind:open={isAsking}>
     <p>{comment.replies.length > 0 ? m.comments_delete_thread_hint() : m.comments_delete_hint()}</p>

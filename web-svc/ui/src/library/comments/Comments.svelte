@@ -1,17 +1,20 @@
-<!-- The discussion under a player, for people who are signed in. -->
+<!-- The discussion under a player. Visitors only read its public comments. -->
 <script lang="ts">
-  import { Ellipsis, Lock, LockOpen, MessageCircleOff } from 'lucide';
+  import { Ellipsis, Globe, GlobeLock, Lock, LockOpen, MessageCircleOff } from 'lucide';
   import { onMount, tick, untrack } from 'svelte';
   import { changeVideo } from '../../api/client';
   import { changeCollection } from '../../api/library/collections';
   import { choiceOf, closeDiscussion, type Discussion } from '../../api/library/comments';
   import { overload } from '../../api/overload';
   import type { Video } from '../../api/video';
+  import { site } from '../../components/branding/site.svelte';
   import Icon from '../../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../../components/menu/Menu.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
   import { repeat } from '../../utilities/repeat';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
+  import { loginPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { tell } from '../../utilities/tell';
   import { connection } from '../../api/offline/connection.svelte';
@@ -60,6 +63,7 @@
   const edition = $derived(`${video.duration_ms} ${video.allow_comments} ${video.hand_in?.released} ${Boolean(video.live)}`);
   const entries: MenuEntry[] = $derived([
     { label: page?.closed ? m.comments_open() : m.comments_close(), icon: page?.closed ? LockOpen : Lock, onSelect: toggleClosed },
+    ...(video.can_manage && site.current.allow_public_comments ? [visitorsEntry()] : []),
     ...(video.can_manage && video.allow_comments
       ? [{ label: m.comments_turn_off(), icon: MessageCircleOff, onSelect: () => allowOnVideo(false) }]
       : []),
@@ -159,6 +163,15 @@
     change(() => changeVideo(video.id, { allow_comments }, null).then(onChange), result);
   }
 
+  function visitorsEntry(): MenuEntry {
+    const public_comments = !video.public_comments;
+    const result = public_comments ? m.comments_told_public() : m.comments_told_not_public();
+    const onSelect = (): void => change(() => changeVideo(video.id, { public_comments }, null).then(onChange), result);
+    return public_comments
+      ? { label: m.comments_make_public(), icon: Globe, onSelect }
+      : { label: m.comments_end_public(), icon: GlobeLock, onSelect };
+  }
+
   function allowInCollection(id: string): void {
     change(() => changeCollection(id, { allow_comments: true }), m.comments_told_on());
   }
@@ -192,7 +205,11 @@
     {#if discussion.enabled}
       {#if isMissing}<p class="muted" role="status">{m.comments_missing()}</p>{/if}
       {#if page.closed}<p class="muted">{discussion.can_manage ? m.comments_closed_for_others() : m.comments_closed()}</p>{/if}
-      {#if open.mayWrite}<NewThread {video} {player} {open} {discussion} />{/if}
+      {#if open.mayWrite}
+        <NewThread {video} {player} {open} {discussion} />
+      {:else if session.signedOut && !page.closed}
+        <p><a class="button" href={loginPath(navigation.path)}>{m.comments_sign_in()}</a></p>
+      {/if}
       <ul>
         {#each open.threads as thread (thread.id)}
           <Thread

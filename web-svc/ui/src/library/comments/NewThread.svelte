@@ -51,9 +51,9 @@
     moment_ms = Math.floor(Math.min(player.time_s * 1000, (isLatest && video.duration_ms) || Infinity));
   });
 
-  async function send(text: string): Promise<void> {
+  async function send(text: string, isPublic: boolean): Promise<void> {
     const at_ms = namesMoment && moment_ms > 0 ? moment_ms : undefined;
-    const comment = { ...open.choice, text, private: isPrivate };
+    const comment = { ...open.choice, text, private: isPrivate, public: isPublic || undefined };
     try {
       await addComment(video.id, { ...comment, at_ms }, generation);
     } catch (error) {
@@ -71,6 +71,7 @@
 <CommentForm
   label={isFeedback && isPrivate ? m.comments_write_feedback() : m.comments_write()}
   action={m.comments_send()}
+  isPublic={discussion.public && !isPrivate}
   bind:text
   bind:this={form}
   onSend={send}

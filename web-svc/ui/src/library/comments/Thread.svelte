@@ -26,8 +26,8 @@
     (kept) => (draft = kept),
   );
 
-  async function reply(text: string): Promise<void> {
-    await addComment(open.video, { text, reply_to: thread.id });
+  async function reply(text: string, isPublic: boolean): Promise<void> {
+    await addComment(open.video, { text, reply_to: thread.id, public: isPublic || undefined });
     forgetDraft();
     await open.refresh();
     [draft, open.replyingTo] = ['', null];
@@ -46,6 +46,7 @@
           <CommentForm
             label={m.comments_reply_to({ name: authorOf(thread) })}
             action={m.comments_reply()}
+            isPublic={thread.public && open.page?.discussion.public}
             bind:text={draft}
             onSend={reply}
             onCancel={() => (open.replyingTo = null)}

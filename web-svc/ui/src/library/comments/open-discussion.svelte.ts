@@ -2,6 +2,7 @@
 
 import { choiceOf, listComments, type Comment, type CommentPage, type DiscussionChoice } from '../../api/library/comments';
 import { explain, RequestFailed, type Explanation } from '../../api/problem';
+import { session } from '../../api/session.svelte';
 
 const THREADS_PER_STEP = 20;
 const THREADS_PER_REQUEST = 100;
@@ -38,7 +39,7 @@ export class OpenDiscussion {
   }
 
   get mayWrite(): boolean {
-    return this.page !== null && (!this.page.closed || this.page.discussion.can_manage);
+    return this.page !== null && !session.signedOut && (!this.page.closed || this.page.discussion.can_manage);
   }
 
   async refresh(): Promise<void> {

@@ -10,7 +10,8 @@
   import { session } from '../../api/session.svelte';
   import ForgotPassword from '../mail/ForgotPassword.svelte';
   import { m } from '../../paraglide/messages';
-  import { pageTitle } from '../../components/branding/site.svelte';
+  import { pageTitle, site } from '../../components/branding/site.svelte';
+  import AskForAccount from './AskForAccount.svelte';
   import CodeForm from './CodeForm.svelte';
   import DemandedFactor from './DemandedFactor.svelte';
   import Entrance from './Entrance.svelte';
@@ -43,6 +44,7 @@
   let password = $state('');
   let asksForCode = $state(false);
   let hasForgotten = $state(false);
+  let asksForAccount = $state(false);
   /** The person who sets up a demanded second factor. They stay here until they have saved their recovery codes. */
   let settingUp: User | null = $state.raw(null);
 
@@ -75,6 +77,10 @@
   <Entrance title={m.account_code_title()} hint={m.account_code_hint()} {picture}>
     <CodeForm name={name.trim()} {password} onCancel={() => ([asksForCode, password] = [false, ''])} />
   </Entrance>
+{:else if asksForAccount}
+  <Entrance title={m.moderation_ask()} hint={m.moderation_ask_hint()} {picture}>
+    <AskForAccount onDone={() => (asksForAccount = false)} />
+  </Entrance>
 {:else if hasForgotten}
   <Entrance title={m.mail_forgot()} hint={m.mail_forgot_hint()} {picture}>
     <ForgotPassword bind:name onDone={() => (hasForgotten = false)} />
@@ -98,6 +104,9 @@
       </div>
       <button class="button primary" type="submit" disabled={attempt.busy}>{m.shell_sign_in()}</button>
       <ProviderLink {next} {invitation} />
+      {#if site.current.allow_account_requests}
+        <button class="button" type="button" onclick={() => (asksForAccount = true)}>{m.moderation_ask()}</button>
+      {/if}
       <a href="/">{m.account_without()}</a>
     </form>
   </Entrance>

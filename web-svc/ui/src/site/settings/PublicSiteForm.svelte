@@ -2,6 +2,7 @@
 <script lang="ts">
   import { X } from 'lucide';
   import { onMount } from 'svelte';
+  import { session } from '../../api/session.svelte';
   import { Attempt } from '../../api/attempt.svelte';
   import { changeSite, getFrontPage, SITE_DESCRIPTION_CHARS_MAX, type FrontPage, type SitePatch } from '../../api/site/site';
   import { DESCRIPTION_CHARS_MAX } from '../../api/video';
@@ -23,10 +24,17 @@
 
   const values = $derived.by(() => ({ ...site.current, about: front?.about, ...edits }));
   const featured = $derived.by(() => LISTS.flatMap((list) => front?.[list].map((item) => ({ list, item })) ?? []));
+  const forAccounts = $derived([
+    { name: 'allow_public_comments', label: m.moderation_allow_public_comments(), hint: m.moderation_allow_public_comments_hint() },
+    { name: 'allow_account_requests', label: m.moderation_allow_account_requests(), hint: m.moderation_allow_account_requests_hint() },
+    { name: 'allow_likes', label: m.moderation_allow_likes(), hint: m.moderation_allow_likes_hint() },
+    { name: 'allow_reports', label: m.moderation_allow_reports(), hint: m.moderation_allow_reports_hint() },
+  ] as const);
   const switches = $derived([
     { name: 'allow_channels', label: m.channels_allow(), hint: m.channels_allow_hint() },
     { name: 'allow_indexing', label: m.channels_indexing(), hint: m.channels_indexing_hint() },
     { name: 'show_views', label: m.channels_show_views(), hint: m.channels_show_views_hint() },
+    ...(session.hasAccount ? forAccounts : []),
   ] as const);
 
   onMount(() => attempt.load(load));

@@ -87,7 +87,12 @@
       {@render note('logo', m.site_logo_hint(), draft.logoProblem)}
       {#if logo}
         <label class="check-row">
-          <input class="switch" type="checkbox" role="switch" bind:checked={() => hide_name, (isOn) => draft.change({ hide_name: isOn })} />{m.site_hide_name()}
+          <input
+            class="switch"
+            type="checkbox"
+            role="switch"
+            bind:checked={() => hide_name, (isOn) => draft.change({ hide_name: isOn })}
+          />{m.site_hide_name()}
         </label>
       {/if}
     </fieldset>

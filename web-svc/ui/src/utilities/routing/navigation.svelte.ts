@@ -117,7 +117,8 @@ class Navigation {
     if (!arrival) return;
     this.#arrival = null;
     // Keyboard and screen reader continue at the beginning of the new page, unless it has chosen a field.
-    if (arrival === 'step' && !main?.contains(document.activeElement) && !focusedField()) main?.focus({ preventScroll: true });
+    const isInPage = main?.contains(document.activeElement) && !document.activeElement?.closest('[popover]');
+    if (arrival === 'step' && !isInPage && !focusedField()) main?.focus({ preventScroll: true });
     // Scrolling makes the browser calculate the layout at once, and a new document is at its top.
     if (arrival === 'step' || this.#entry.scroll_px > 0) scrollWhenPossible(this.#entry.scroll_px);
   }

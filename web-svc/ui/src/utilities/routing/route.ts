@@ -40,6 +40,7 @@ export type Route =
   | { page: 'login'; next: string; problem?: ProviderProblem; invitation?: string }
   | { page: 'setup' }
   | { page: 'machines' }
+  | { page: 'moderation' }
   | { page: 'people' }
   | { page: 'classes' }
   | { page: 'year-end' }
@@ -114,6 +115,7 @@ type SimplePage =
   | 'streams'
   | 'trash'
   | 'machines'
+  | 'moderation'
   | 'people'
   | 'classes'
   | 'settings'
@@ -200,6 +202,7 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
     case '/streams':
     case '/trash':
     case '/machines':
+    case '/moderation':
     case '/people':
     case '/classes':
     case '/settings':

@@ -9,17 +9,18 @@
     next: NextVideo;
     /** True if the player is in a corner of another page. */
     isSmall: boolean;
+    isCancelled: boolean;
   }
-  const { next, isSmall }: Props = $props();
+  let { next, isSmall, isCancelled = $bindable() }: Props = $props();
 
   const COUNTDOWN_S = 5;
   /** Somebody who has scrolled further is reading. */
   const SCROLLED_PX = 120;
 
   let left_s = $state(COUNTDOWN_S);
-  let isCancelled = $state(isBusy());
 
   onMount(() => {
+    isCancelled ||= isBusy();
     // Nobody sees the countdown then, and phones suspend a silent page.
     if (!isCancelled && (document.hidden || document.pictureInPictureElement) && !isReading()) next.open();
     const timer = setInterval(count, 1000);

@@ -119,6 +119,9 @@
     return () => void unmount(tracks);
   });
 
+  /** A cancelled countdown stays so until the video plays again. */
+  let isNextCancelled = $derived(!player.ended);
+
   onMount(() => {
     const timer = setTimeout(() => (isPictureLate = true), CONTROLS_WAIT_MS);
     return () => clearTimeout(timer);
@@ -151,7 +154,7 @@
   $effect(() => {
     if (!player.hasData || isLive || !isEncoded(video) || loader.pickedQuality !== null) return;
     const quality = rememberedQuality(loader.qualities);
-    if (quality) untrack(() => loader.choose(quality.trackId));
+    if (quality) untrack(() => loader.choose(quality.trackId, { keepsBuffer: true }));
   });
 
   $effect(() => {
@@ -196,8 +199,6 @@
   function changeSpeed(element: HTMLVideoElement, step: 1 | -1): string {
     const rate = neighbourSpeed(player.rate, step);
     setSpeed(element, rate);
-    // The event of the element comes too late for a quick second press.
-    player.rate = rate;
     if (!isLive) rememberSpeed(rate);
     return `${formatNumber(rate)}×`;
   }
@@ -327,7 +328,7 @@
   {/if}
   {#if waitingFor}<div class="ahead" role="status" {...ALWAYS_SHOWN}>{waitingFor}</div>{/if}
   {#if flash}<div class="flash" role="status" {...ALWAYS_SHOWN}>{flash}</div>{/if}
-  {#if player.ended && player.next?.isAutomatic}<NextCountdown next={player.next} isSmall={player.isSmall} />{/if}
+  {#if player.ended && player.next?.isAutomatic}<NextCountdown next={player.next} isSmall={player.isSmall} bind:isCancelled={isNextCancelled} />{/if}
   {#if loader.failure}<PlayerError failure={loader.failure} onRetry={() => loader.retry()} />{/if}
 </media-controller>
 {#if 'mediaSession' in navigator}<LockScreen {video} {poster} {player} {total_s} {isLive} onAction={act} />{/if}

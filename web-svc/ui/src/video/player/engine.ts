@@ -190,12 +190,12 @@ export class Engine {
   }
 
   /** Null gives the choice back to the player. */
-  choose(trackId: number | null): void {
+  choose(trackId: number | null, keepsBuffer: boolean): void {
     const { player } = this;
     if (!player) return;
     player.configure('abr.enabled', trackId === null);
     const track = player.getVariantTracks().find((candidate) => candidate.id === trackId);
-    if (track) player.selectVariantTrack(track, CLEAR_BUFFER);
+    if (track) player.selectVariantTrack(track, keepsBuffer ? !CLEAR_BUFFER : CLEAR_BUFFER);
     else forgetPickedCodec(player);
   }
 

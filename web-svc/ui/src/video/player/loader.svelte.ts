@@ -164,9 +164,9 @@ export class Loader {
   }
 
   /** Null gives the choice back to the player. */
-  choose(trackId: number | null): void {
+  choose(trackId: number | null, { keepsBuffer = false }: { keepsBuffer?: boolean } = {}): void {
     this.pickedQuality = trackId;
-    this.#engine?.choose(trackId);
+    this.#engine?.choose(trackId, keepsBuffer);
   }
 
   /** Plays another audio track in the same quality. */
@@ -197,6 +197,7 @@ export class Loader {
     }
     this.failure = null;
     this.pickedQuality = null;
+    this.qualities = [];
     this.#attempt += 1;
   }
 

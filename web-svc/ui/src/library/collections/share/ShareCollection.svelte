@@ -83,7 +83,13 @@
 
 {#snippet foot()}
   {#if collection.can_manage}<WiderVideos {collection} onChange={refresh} />{/if}
-  <ShareFoot title={collection.title} pathAt={() => collectionPath(id)} note={whoCanOpen(collection)} showsLink={!collection.can_manage} onDone={() => (open = false)} />
+  <ShareFoot
+    title={collection.title}
+    pathAt={() => collectionPath(id)}
+    note={whoCanOpen(collection)}
+    showsLink={!collection.can_manage}
+    onDone={() => (open = false)}
+  />
 {/snippet}
 
 {#snippet done()}

@@ -4,6 +4,7 @@
   import { onMount } from 'svelte';
   import BroadcastPanel from '../broadcast/BroadcastPanel.svelte';
   import ChannelLine from '../../channels/ChannelLine.svelte';
+  import { readsComments } from '../../comments/readers';
   import Comments from '../../comments/Comments.svelte';
   import CopyButton from '../../../components/fields/CopyButton.svelte';
   import EmptyState from '../../../components/feedback/EmptyState.svelte';
@@ -65,7 +66,7 @@
       {#if stream.can_manage}<a class="button" href={streamPath(id)}><Icon icon={Settings} />{m.live_set_up()}</a>{/if}
     {/snippet}
     {#snippet below(shown, player)}
-      {#if session.user}<Comments video={shown} {player} onChange={() => waiting.renew()} />{/if}
+      {#if readsComments(shown)}<Comments video={shown} {player} onChange={() => waiting.renew()} />{/if}
     {/snippet}
     {#if !video?.live}<Refusal {stream} onReopened={() => void waiting.renew()} />{/if}
     {#if video?.live && video.can_manage}

@@ -54,6 +54,10 @@
     allow_indexing: m.channels_indexing,
     show_views: m.channels_show_views,
     hide_name: m.site_hide_name,
+    allow_public_comments: m.moderation_allow_public_comments,
+    allow_account_requests: m.moderation_allow_account_requests,
+    allow_likes: m.moderation_allow_likes,
+    allow_reports: m.moderation_allow_reports,
   };
 
   const list = $derived(session.isAdmin ? navigation.keep(`activity ${person ?? ''}`, createList) : null);

@@ -19,6 +19,8 @@ export function setSpeed(media: HTMLMediaElement, rate: number): void {
   // Browsers return to the default speed when a video is loaded again.
   media.defaultPlaybackRate = rate;
   media.playbackRate = rate;
+  // The browser's own event comes later. Until then, shaka would restore the former speed at the end of a wait for data.
+  media.dispatchEvent(new Event('ratechange'));
 }
 
 /** The next speed of the menu. At its ends, the speed stays. */
