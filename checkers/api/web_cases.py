@@ -19,6 +19,7 @@ import requests
 import schemathesis
 import statistics_cases
 import stream_cases
+import taking_part_cases
 from cases import FACTS, Api, is_valid, with_whole_numbers
 from hypothesis import strategies
 from schemathesis.core.failures import AcceptedNegativeData
@@ -60,6 +61,7 @@ def before_call(context, case, kwargs):
         known = statistics_cases.existing(operation) or collection_cases.existing(operation, case.operation.path, VIDEO)
         known = known or stream_cases.existing(operation, case.operation.path) or comment_cases.existing(operation)
         known = known or platform_cases.existing(operation) or channel_cases.existing(operation, case.operation.path)
+        known = known or taking_part_cases.existing(operation)
         known = known or people_cases.existing(operation) or edit_cases.existing(operation) or existing(operation)
         case.path_parameters.update({name: known.get(name, value) for name, value in case.path_parameters.items()})
     if is_valid(case):
@@ -159,6 +161,7 @@ def complete(operation: str, case, kwargs: dict):
             use_plain_names(case.body)
     collection_cases.complete(operation, case, VIDEO, use_plain_names)
     channel_cases.complete(operation, case, kwargs)
+    taking_part_cases.complete(operation, case)
     people_cases.complete(operation, case, kwargs)
     platform_cases.complete(operation, case)
     comment_cases.complete(operation, case)

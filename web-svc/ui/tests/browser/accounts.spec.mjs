@@ -25,6 +25,9 @@ test('the first account protects an open installation', async ({ installation, o
     await expect(heading(page, 'Protect this site')).toBeVisible();
     await session.picture('setup');
     await session.audit('setup');
+    await page.getByRole('radio', { name: /^Everyone(?! with)/ }).check();
+    await expect(page.getByLabel('Close the existing videos')).not.toBeChecked();
+    await page.getByRole('radio', { name: /^Everyone with an account/ }).check();
     await page.getByLabel('User name').fill(ADMIN.name);
     await passwordField(page).fill(ADMIN.password);
     await button(page, 'Create account').click();

@@ -1,4 +1,4 @@
-/** A worker watches and writes in a tunnel, on a phone that colleagues use, too. */
+/** A worker watches a lesson while she browses, or in a tunnel on a phone that colleagues use, too. */
 
 import { button } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
@@ -21,6 +21,21 @@ const test = base.extend({
     };
     await use({ video, course, read });
   },
+});
+
+test('a lesson counts in the small player, which says so', async ({ training: { video, course, read }, openSession }) => {
+  const pupil = await openSession({ as: ADA });
+  const { page } = pupil;
+  await preventAutoplay(pupil);
+  await pupil.visit(`/v/${video}`);
+  await untilLoaded(page);
+  await playFrom(page, 0);
+  await page.getByRole('link', { name: 'Home', exact: true }).click();
+  await expect(page.locator('.small-player').getByRole('note')).toContainText('Fire safety');
+  await pupil.picture('small-player-of-lesson');
+  await setSpeed(page, 8);
+  await playFrom(page, 0);
+  await expect.poll(async () => (await read(`/collections/${course}/attendance`)).items).toMatchObject([{ name: 'ada', finished: 1 }]);
 });
 
 test('work without a connection counts after the next visit, and only for its person', async ({ training, openSession }) => {

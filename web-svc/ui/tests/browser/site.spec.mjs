@@ -76,6 +76,13 @@ test('the settings have a preview, and reach every page after saving', async ({ 
     await page.unrouteAll();
   });
 
+  await test.step('the logo can stand alone', async () => {
+    await session.visit('/settings');
+    await page.getByRole('switch', { name: 'Show only the logo' }).check();
+    await button(page, 'Save').click();
+    await expect(page.getByRole('link', { name: `${NAME}, home page` })).toHaveText('');
+  });
+
   await test.step('the upload page starts with the audience of the site', async () => {
     await session.visit('/upload');
     const created = page.waitForResponse((answer) => answer.url().endsWith('/api/v1/uploads') && answer.status() === 201);

@@ -45,7 +45,7 @@ for (const [name, open] of Object.entries(BROWSERS)) {
     const folder = await mkdtemp(path.join(site.installation.dir, 'browser-'));
     site.visitor = new Visitor(await open(folder));
 
-    for (const step of [signIn, upload, playWhileEncoded, seek, pickQualities, showCaptions, beginWithVideo, watchBroadcast]) {
+    for (const step of [signIn, upload, playWhileEncoded, seek, pickQualities, showCaptions, browse, beginWithVideo, watchBroadcast]) {
       await test.step(step.name, () => step(site));
     }
   });
@@ -127,6 +127,26 @@ async function showCaptions({ browser, visitor }) {
 function expectClearCaptions({ driver }, { isFullScreen }) {
   const cues = CUES.map(({ text }) => ({ text: text.replace(/<.*?>/g, ''), isClear: true }));
   return expect.poll(() => driver.evaluate(readCaptions)).toMatchObject({ isFullScreen, hasControls: true, cues });
+}
+
+/** The same element plays on in a corner, and returns to its page. */
+async function browse({ visitor }) {
+  const press = (key) =>
+    visitor.driver.evaluate((key) => void document.body.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true })), key);
+  await press('.');
+  await press('>');
+  await press('k');
+  await visitor.playsOn();
+  await visitor.driver.evaluate(() => void (window.firstElement = window.triton.video));
+  await visitor.click('//nav//a[@href="/videos"]');
+  await visitor.find('//*[@popover]//video');
+  await visitor.playsOn();
+  await visitor.click('//*[@popover]//a[starts-with(@aria-label, "Back to")]');
+  await visitor.find('//article//h1');
+  await visitor.playsOn();
+  const read = () => [window.triton.video === window.firstElement, window.triton.video.defaultPlaybackRate];
+  expect(await visitor.driver.evaluate(read)).toEqual([true, 1.25]);
+  await press('<');
 }
 
 /** The player starts before the page, which then moves its element. */

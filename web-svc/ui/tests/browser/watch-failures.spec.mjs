@@ -27,6 +27,13 @@ test('a video starts after failed requests', async ({ viewer: { id, session, pag
     await openFromList();
     const alert = page.getByRole('alert');
     await expect(alert.getByText('A part of the video did not arrive')).toBeVisible();
+    // Media Chrome fades its controls out, which Playwright still calls visible.
+    await page.locator('media-controller').evaluate((controller) => {
+      controller.removeAttribute('mediapaused');
+      controller.setAttribute('userinactive', '');
+      for (const animation of document.getAnimations()) if (animation instanceof CSSTransition) animation.finish();
+    });
+    await expect(alert).toHaveCSS('opacity', '1');
     await session.picture('watch-no-answer');
     await page.unrouteAll();
     await alert.getByRole('button', { name: 'Try again' }).click();
