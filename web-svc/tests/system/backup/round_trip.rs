@@ -189,7 +189,12 @@ impl Library {
         seen.push(json!(anonymous.get("/api/v1/channels/biology/picture").await.1));
         for (name, status) in [("owner", 200), ("viewer", 200), ("creator", 404)] {
             let person = anonymous.sign_in(name).await;
-            seen.push(person.json("/api/v1/channels/former").await);
+            let mut channel = person.json("/api/v1/channels/former").await;
+            // The owner's count includes their unfinished upload, which no backup has.
+            if name == "owner" {
+                channel["video_count"].take();
+            }
+            seen.push(channel);
             let shown = person.send(Method::GET, &video, Value::Null, status).await;
             seen.extend(
                 [
