@@ -25,6 +25,7 @@ const BUFFER: Duration = Duration::from_secs(90);
 const LIVE_LEAD: Duration = Duration::from_millis(1500);
 const LIVE_MARGIN_MAX: Duration = Duration::from_secs(4);
 const LIVE_RESERVE: Duration = Duration::from_millis(400);
+const CACHE_WAIT: Duration = Duration::from_millis(500);
 const RECENT_SEGMENTS: usize = 19;
 const MANIFEST_PAUSE: Duration = Duration::from_millis(400);
 const RETRY_PAUSE: Duration = Duration::from_millis(300);
@@ -75,11 +76,12 @@ struct Player {
 
 impl Player {
     /// Plays faster while all recent segments had time to spare, as the page does.
-    fn catch_up(&mut self) {
+    fn catch_up(&mut self, cache_wait: Duration) {
         self.reserves.push_back((self.due - LIVE_SEGMENT).saturating_duration_since(Instant::now()));
         self.reserves.drain(..self.reserves.len().saturating_sub(RECENT_SEGMENTS));
         let gain = LIVE_SEGMENT / 10;
-        if self.reserves.len() >= 3 && self.reserves.iter().all(|reserve| *reserve > LIVE_RESERVE) {
+        let could_wait = self.reserves.iter().any(|reserve| *reserve > LIVE_RESERVE + cache_wait);
+        if self.reserves.len() >= 3 && could_wait && self.reserves.iter().all(|reserve| *reserve > LIVE_RESERVE) {
             self.due -= gain;
             self.reserves.iter_mut().for_each(|reserve| *reserve -= gain);
         }
@@ -141,7 +143,7 @@ impl Pupil {
         let tracks = [quality, "audio-0"].map(|name| dash.replace("manifest.mpd", &format!("1/{name}")));
         let (first, last, lead) = if video["live"].is_object() {
             let edge = edge_of(manifest.text())?;
-            (edge - 1, edge, LIVE_LEAD)
+            (edge - 1, edge, LIVE_LEAD + self.cache_wait())
         } else {
             // The first segment is short.
             (1, 1, Duration::from_millis(1500))
@@ -152,6 +154,11 @@ impl Pupil {
         }
         let due = Instant::now() + lead;
         Some((video, Player { tracks, next: last + 1, due, stalled: Duration::ZERO, reserves: VecDeque::new() }))
+    }
+
+    /// The page expects that a cache can delay any live segment by this time.
+    fn cache_wait(&self) -> Duration {
+        if self.cache.is_some() { CACHE_WAIT } else { Duration::ZERO }
     }
 
     async fn fill_buffer(&self, player: &mut Player) {
@@ -166,7 +173,7 @@ impl Pupil {
         let load = async {
             while edge.wait_for(|edge| *edge >= player.next).await.is_ok() {
                 self.load_next(player, LIVE_SEGMENT).await;
-                player.catch_up();
+                player.catch_up(self.cache_wait());
             }
         };
         join!(self.follow_manifest(dash, listed), load);

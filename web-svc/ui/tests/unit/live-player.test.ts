@@ -188,6 +188,19 @@ it('a short stall adds distance, an interruption does not, and a calm time remov
   expect(delay.joinAt_s(100)).toBe(first_s);
 });
 
+it('behind a cache, the distance covers a wait for it, also before the first one and only once', () => {
+  const rate = (usesCache: boolean, waits_ms: number[], lead_s: number) => {
+    const delay = new Delay();
+    delay.usesCache = usesCache;
+    waits_ms.forEach((wait_ms, index) => delay.noteDelivery(index, index * 1000 + wait_ms));
+    return delay.correct(4, 4 - lead_s, 3_000);
+  };
+  expect(rate(false, [0, 0, 0], 1.3)).toBe(1);
+  expect(rate(true, [0, 0, 0], 1.3)).toBeLessThan(1);
+  expect(rate(true, [0, 0, 0], 1.8)).toBe(1);
+  expect(rate(true, [0, 500, 0], 1.8)).toBe(1);
+});
+
 it('the final encoding of a broadcast is no new edition, but a cut is', () => {
   const edition = (video: object) => editionOf({ playable: true, cuts: null, playback: {}, ...video } as Video, true);
   const ready = edition({ state: 'ready', duration_ms: 60_400 });

@@ -8,7 +8,7 @@ import type { Quality } from './controls/quality';
 import { differs, matchingTime_s, type Edition } from './edition';
 import { Engine, type EngineEvents, type PreparedPlayer, type Source } from './engine';
 import type { Failure } from './network/failure';
-import { START_LEAD_S } from './live/delay';
+import { startLead_s } from './live/delay';
 import { LiveEdge } from './live/live-edge.svelte';
 import type { FirstPlayer } from './start/first-player';
 
@@ -85,7 +85,9 @@ export class Loader {
     const { time_s, playing } = this.#from;
     // Neither the end of a transcode nor new addresses may restart what is being watched.
     const source = { ...untrack(() => this.#options.source()), start_s: time_s };
-    if (source.live && untrack(() => this.edge.isFollowing)) source.start_s = -START_LEAD_S;
+    const usesCache = Boolean(source.media_url);
+    this.edge.usesCache = usesCache;
+    if (source.live && untrack(() => this.edge.isFollowing)) source.start_s = -startLead_s(usesCache);
     if (source.dash !== this.#address) this.#renewed_ms = -Infinity;
     this.#address = source.dash;
     const first = this.#first;

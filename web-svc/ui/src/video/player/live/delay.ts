@@ -3,7 +3,9 @@
 /** The distance from the end of a segment that has just been listed, until the deliveries show what is needed. */
 const CAUTIOUS_LEAD_S = 2;
 /** The distance from the last listed segment at a start. That segment is half a second old on average. */
-export const START_LEAD_S = 1.5;
+const START_LEAD_S = 1.5;
+/** While nginx fetches a segment, it looks at the other requests for it only this often. Chance decides who waits. */
+const CACHE_WAIT_S = 0.5;
 /** The media that should be left when the next segment arrives. Browsers stop a little before the end of their buffer. */
 const RESERVE_S = 0.3;
 /** The length of the shortest segments. */
@@ -36,7 +38,12 @@ interface Delivery {
   arrived_ms: number;
 }
 
+export function startLead_s(usesCache: boolean): number {
+  return START_LEAD_S + (usesCache ? CACHE_WAIT_S : 0);
+}
+
 export class Delay {
+  usesCache = false;
   #deliveries: Delivery[] = [];
   /** The distance that the recent deliveries have needed. Null while there are too few. */
   #needed_s: number | null = null;
@@ -75,7 +82,11 @@ export class Delay {
   }
 
   get #cautiousLead_s(): number {
-    return Math.max(CAUTIOUS_LEAD_S, this.#needed_s ?? 0) + this.#margin_s;
+    return Math.max(CAUTIOUS_LEAD_S + this.#cacheWait_s, this.#needed_s ?? 0) + this.#margin_s;
+  }
+
+  get #cacheWait_s(): number {
+    return this.usesCache ? CACHE_WAIT_S : 0;
   }
 
   /** Finds the present distance of a player that would have reached each recent segment just after its arrival. */
@@ -84,6 +95,8 @@ export class Delay {
       .filter(({ arrived_ms }) => now_ms - arrived_ms < RECENT_MS)
       .map(({ start_s, arrived_ms }) => listed_s - start_s - (now_ms - arrived_ms) / 1000)
       .filter((needed_s) => needed_s <= NEEDED_MAX_S);
-    return needs_s.length < DELIVERIES_MIN ? null : Math.max(NEEDED_MIN_S, ...needs_s) + RESERVE_S;
+    if (needs_s.length < DELIVERIES_MIN) return null;
+    const afterWait_s = Math.min(...needs_s) + this.#cacheWait_s;
+    return Math.max(NEEDED_MIN_S, afterWait_s, ...needs_s) + RESERVE_S;
   }
 }

@@ -34,6 +34,10 @@ export class LiveEdge {
   /** Nothing reaches the server, which repeats the last picture. */
   #isInGap = false;
 
+  set usesCache(usesCache: boolean) {
+    this.#delay.usesCache = usesCache;
+  }
+
   /** Follows a media element until the returned function is called. */
   attach(media: HTMLVideoElement): () => void {
     const stop = new AbortController();

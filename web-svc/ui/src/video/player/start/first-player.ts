@@ -2,7 +2,7 @@
 
 import { isEncoded, thumbnailUrl, type Playback, type Video } from '../../../api/video';
 import type { Engine, EngineEvents } from '../engine';
-import { START_LEAD_S } from '../live/delay';
+import { startLead_s } from '../live/delay';
 import { forgetFirstFiles, requestFirstFiles } from '../network/first-files';
 import { beginsSilenced, createMedia } from './media-element';
 
@@ -95,7 +95,8 @@ export class FirstPlayer {
       .then(() => import('../engine'))
       .then(({ Engine }) => {
         const engine = new Engine(this.media, null, this.#relay());
-        if (!this.#isClosed) void engine.load({ ...source, start_s: start_s ?? (source.live ? -START_LEAD_S : 0) }, plays);
+        const usualStart_s = source.live ? -startLead_s(Boolean(source.media_url)) : 0;
+        if (!this.#isClosed) void engine.load({ ...source, start_s: start_s ?? usualStart_s }, plays);
         return engine;
       })
       .catch(() => null);
