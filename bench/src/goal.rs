@@ -243,11 +243,23 @@ const AUDIENCE: Topic = Topic {
         figure("overload-refusal", "median time of a refusal, without loading the page", Unbounded, "ms"),
         figure("sign-in-errors", "refusals among 500 people who sign in at once", AtMost(0.0), "people"),
         figure("sign-in-time", "time until all of them are signed in", Unbounded, "s"),
+        ratio(
+            "requests-sign-in",
+            "time of a sign-in: beside 1,000 requests for accounts in a second / without them",
+            AtMost(1.2),
+        ),
+        figure(
+            "requests-stored",
+            "stored requests for accounts, of 10,000 from as many addresses",
+            AtMost(50.0),
+            "requests",
+        ),
+        figure("likes-commits", "commits for the likes of 5,000 viewers", AtMost(100.0), "commits"),
     ],
     remarks: &[
         "The tiny picture leaves out the cost of sending bytes. Of the page's 31 files, pupils load only those that \
                 its document names. Schools of more than 500 pupils have cheap password \
-                hashes, so only the last figure shows the cost of signing in. A goal of 1.2 means no growth, and allows for noise.",
+                hashes, so the figures of their viewing leave out the cost of signing in. A goal of 1.2 means no growth, and allows for noise.",
     ],
 };
 

@@ -113,6 +113,11 @@ pub(crate) const CASES: &[Case] = &[
         run: audience::overload,
     },
     Case { name: "audience-sign-in", what: "500 pupils sign in at once", run: audience::sign_in },
+    Case {
+        name: "audience-taking-part",
+        what: "10,000 requests for accounts, and 5,000 likes",
+        run: audience::taking_part,
+    },
     Case { name: "slides", what: "reading the slides of a lecture", run: lecture::slide_text::thirty_slides },
     Case { name: "speech", what: "automatic captions, beside faster-whisper and uploads", run: speech::captions },
     Case { name: "parakeet-jobs", what: "automatic captions with Parakeet", run: speech::parakeet },

@@ -4,6 +4,7 @@ mod browser;
 mod crowd;
 mod pupil;
 mod school;
+mod taking_part;
 
 use std::{cell::RefCell, convert::identity, path::PathBuf, rc::Rc, time::Duration};
 
@@ -12,6 +13,7 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::{process::Command, runtime, task::LocalSet, time::Instant};
 use triton_testkit::{Fault, MediaCache, Program, Proxy, StorageNode};
 
+pub(super) use self::taking_part::taking_part;
 use self::{
     browser::Browser,
     crowd::{Watched, watch},

@@ -139,7 +139,7 @@ impl School {
         self.get(path).await
     }
 
-    async fn call(&self, method: Method, path: &str, body: Value) -> anyhow::Result<Value> {
+    pub(super) async fn call(&self, method: Method, path: &str, body: Value) -> anyhow::Result<Value> {
         Ok(self.request(method, path).json(&body).send().await?.error_for_status()?.json().await?)
     }
 
