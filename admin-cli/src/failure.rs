@@ -8,6 +8,11 @@ use std::{
 use triton_api::{Problem, ProblemCode, ProblemType};
 use triton_client::ClientError;
 
+use crate::retry_budget::is_cut;
+
+pub(crate) const PROXY_ADVICE: &str = "The server's operator should raise the proxy's limits for the size and the time of a request: \
+                                       client_max_body_size in nginx, readTimeout in Traefik, max_size and read_body in Caddy.";
+
 #[derive(Debug, PartialEq, Eq)]
 pub enum Failure {
     /// The server or this machine could not complete the operation.
@@ -62,6 +67,10 @@ impl From<ClientError> for Failure {
                 "a proxy in front of the server refuses requests of this size (413). Raise its limit, which nginx calls \
                  client_max_body_size, or give --server an address without the proxy.".to_owned(),
             ),
+            ClientError::Unexpected { status, .. } if is_cut(&error) => Self::Unreachable(format!(
+                "a proxy in front of the server has cut the request ({}). {PROXY_ADVICE}",
+                status.as_u16()
+            )),
             ClientError::Unexpected { .. } => Self::Unreachable(format!("{error}. Check --server (TRITON_SERVER).")),
         }
     }

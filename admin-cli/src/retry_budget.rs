@@ -36,6 +36,11 @@ pub(crate) fn is_temporary(error: &ClientError) -> bool {
     match error {
         ClientError::Problem(problem) => problem.status >= 500 || problem.status == 429,
         ClientError::Unreachable { .. } | ClientError::Timeout { .. } => true,
-        ClientError::Unexpected { status, .. } => status.is_server_error() || status.is_success(),
+        ClientError::Unexpected { status, .. } => status.is_server_error() || status.is_success() || is_cut(error),
     }
+}
+
+/// Returns true if a proxy has stopped waiting for the body of a request. Traefik answers with 499 then.
+pub(crate) fn is_cut(error: &ClientError) -> bool {
+    matches!(error, ClientError::Unexpected { status, .. } if matches!(status.as_u16(), 408 | 499))
 }

@@ -11,7 +11,7 @@ use super::{
     source::{Part, with_progress},
 };
 use crate::{
-    failure::is_proxy_limit,
+    failure::{PROXY_ADVICE, is_proxy_limit},
     quantities::bytes,
     retry_budget::{RetryBudget, is_temporary},
 };
@@ -28,12 +28,14 @@ pub(super) struct Chunks<'a> {
     chunk_bytes_max: usize,
     /// The number of failed requests at this offset.
     failures: u32,
+    /// The number of requests in a row that the server has not answered itself, even if it has kept some of their bytes.
+    cuts: u32,
     retries: RetryBudget,
 }
 
 impl<'a> Chunks<'a> {
     pub(super) fn new(upload: &'a Upload<'a>, id: VideoId, offset: u64) -> Self {
-        Self { upload, id, offset, chunk_bytes_max: usize::MAX, failures: 0, retries: RetryBudget::default() }
+        Self { upload, id, offset, chunk_bytes_max: usize::MAX, failures: 0, cuts: 0, retries: RetryBudget::default() }
     }
 
     /// Ends with a successful request, even an empty one, because only that shows that the server accepts the file.
@@ -47,6 +49,7 @@ impl<'a> Chunks<'a> {
             let body = Body::wrap_stream(with_progress(chunk, self.upload.bar.clone()));
             match self.upload.session.client.append_upload(self.id, self.offset, body, len_bytes).await {
                 Ok(offset) => {
+                    self.cuts = 0;
                     self.advance(offset);
                     if self.offset >= part.end() {
                         return Ok(());
@@ -66,6 +69,7 @@ impl<'a> Chunks<'a> {
             return Err(error);
         }
         self.failures += 1;
+        self.cuts = if error.problem_type().is_none() { self.cuts + 1 } else { 0 };
         let offset = loop {
             tokio::time::sleep(RETRY_PAUSE * self.failures.min(8)).await;
             match self.upload.session.client.upload_offset(self.id).await {
@@ -80,7 +84,7 @@ impl<'a> Chunks<'a> {
             // The upload has ended, and the next answer says why.
             None => {}
         }
-        if self.failures > 1 && error.problem_type().is_none() && len_bytes > CHUNK_BYTES_MIN {
+        if self.cuts > 1 && len_bytes > CHUNK_BYTES_MIN {
             // Some proxies only close the connection if a request is too large or takes too long.
             self.shrink(len_bytes);
         }
@@ -99,7 +103,9 @@ impl<'a> Chunks<'a> {
     fn shrink(&mut self, refused_bytes: usize) {
         if self.chunk_bytes_max == usize::MAX {
             let size = bytes(refused_bytes as u64);
-            self.upload.note(&format!("Requests of {size} do not reach the server, so tritonctl sends smaller ones."));
+            self.upload.note(&format!(
+                "Requests of {size} do not reach the server, so tritonctl sends smaller ones. {PROXY_ADVICE}"
+            ));
         }
         self.chunk_bytes_max = refused_bytes.next_power_of_two() / 2;
         self.retries.reset();

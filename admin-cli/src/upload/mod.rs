@@ -26,6 +26,7 @@ use crate::{
     connection::Session,
     failure::{Failure, is_proxy_limit},
     progress_bar,
+    retry_budget::{is_cut, is_temporary},
     table::plain,
 };
 
@@ -100,6 +101,7 @@ impl<'a> Sender<'a> {
         if source.len_bytes <= PART_BYTES {
             match upload.send_form().await {
                 Err(SendError::Request(error)) if is_proxy_limit(&error) => {}
+                Err(SendError::Request(error)) if upload.was_form_cut(&error) => {}
                 sent => return sent,
             }
         }
@@ -151,6 +153,12 @@ impl Upload<'_> {
             Some(error) => Err(io::Error::other(error.clone()).into()),
             None => Ok(sent?),
         }
+    }
+
+    /// Returns true if the form has certainly not arrived. After its last byte, a second attempt could make a second video.
+    fn was_form_cut(&self, error: &ClientError) -> bool {
+        let has_unsent_bytes = self.bar.position() < self.bar_start + self.source.len_bytes;
+        is_cut(error) || (has_unsent_bytes && error.problem_type().is_none() && is_temporary(error))
     }
 
     /// There is one checkpoint per server, person, and path or replaced video. An upload also works without it.
