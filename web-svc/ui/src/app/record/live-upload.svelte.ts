@@ -15,6 +15,7 @@ import {
   videoUrl,
 } from '../../api/client';
 import { noAnswer, RequestFailed } from '../../api/problem';
+import { ChunkSize } from '../../video/file-sender/chunk-size';
 import { encodeMetadata, isWorthRetrying } from '../../video/file-sender/upload-request';
 import { Pieces } from './pieces';
 
@@ -52,6 +53,7 @@ export class LiveUpload {
   setback: RequestFailed | null = $state.raw(null);
 
   readonly #pieces: Pieces;
+  readonly #size = new ChunkSize(CHUNK_BYTES_MAX);
   /** The longest of the earlier uploads. It has the bytes that this tab has dropped. */
   #beginning = { id: '', len_bytes: 0 };
   readonly #events: UploadEvents;
@@ -147,7 +149,7 @@ export class LiveUpload {
 
   async #append(id: string, signal: AbortSignal): Promise<void> {
     await this.#pieces.confirm(this.sent_bytes);
-    const kept = await this.#pieces.read(this.sent_bytes, CHUNK_BYTES_MAX);
+    const kept = await this.#pieces.read(this.sent_bytes, this.#size.bytes);
     const isDropped = kept.byteLength === 0 && this.sent_bytes < this.#beginning.len_bytes;
     const body = isDropped ? await this.#readBack(id, signal) : kept;
     const end = this.sent_bytes + body.byteLength;
@@ -155,12 +157,16 @@ export class LiveUpload {
     const headers = chunkHeaders(this.sent_bytes, isLast ? end : null);
     this.#isOffsetKnown = false;
     try {
-      await request(uploadUrl(id), { method: 'PATCH', headers, body, signal }, timeoutMs(body.byteLength));
+      const answer = await request(uploadUrl(id), { method: 'PATCH', headers, body, signal }, timeoutMs(body.byteLength));
+      // A proxy that has cut the request can answer with 200.
+      if (answer.status !== 204) throw noAnswer();
     } catch (error) {
+      if (!signal.aborted && this.#size.shrinkAfter(error, body.byteLength)) return;
       if (signal.aborted || isPassing(error)) throw error;
       this.#refusal = error;
       return;
     }
+    this.#size.noteArrival();
     this.#isOffsetKnown = true;
     this.sent_bytes = end;
     this.setback = null;
@@ -172,7 +178,7 @@ export class LiveUpload {
     // Without a session, the video seems to be gone. Only the upload answers 401.
     await request(uploadUrl(id), { method: 'HEAD', headers: UPLOAD_PROTOCOL, signal });
     const { id: source, len_bytes } = this.#beginning;
-    const headers = { range: `bytes=${this.sent_bytes}-${Math.min(len_bytes, this.sent_bytes + CHUNK_BYTES_MAX) - 1}` };
+    const headers = { range: `bytes=${this.sent_bytes}-${Math.min(len_bytes, this.sent_bytes + this.#size.bytes) - 1}` };
     const answer = await request(`${videoUrl(source)}/download`, { headers, signal, cache: 'no-store' }, timeoutMs(CHUNK_BYTES_MAX));
     // An unanswered request may have stored one more chunk. Any other size means that the file was replaced.
     const extra_bytes = Number(answer.headers.get('content-range')?.split('/').pop()) - len_bytes;

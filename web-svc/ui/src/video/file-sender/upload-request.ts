@@ -8,6 +8,7 @@ import { formatBytes } from '../../utilities/format';
 import { launchHeaders } from '../../utilities/routing/launch';
 import { connection } from '../../api/offline/connection.svelte';
 import { m } from '../../paraglide/messages';
+import { ChunkSize, isProxyLimit } from './chunk-size';
 import { mayBeVideo } from './dropped-files';
 
 /** Small enough that a proxy that buffers whole requests does no harm, large enough that the pauses between do not count. */
@@ -71,22 +72,30 @@ export interface Transfer {
 
 /** Sends the bytes that the server does not have yet. */
 export function sendFile(id: string, file: File, events: TransferEvents, credentials: Credentials = {}): Transfer {
-  const upload = new Upload(file, {
+  const size = new ChunkSize(CHUNK_BYTES);
+  const upload: Upload = new Upload(file, {
     uploadUrl: new URL(uploadUrl(id), location.href).href,
     headers: { ...launchHeaders(), ...credentials },
-    chunkSize: CHUNK_BYTES,
+    chunkSize: size.bytes,
     retryDelays: RETRY_DELAYS_MS,
     storeFingerprintForResuming: false,
     onProgress: (bytes) => events.onSent(Math.min(file.size, bytes)),
+    onChunkComplete: () => size.noteArrival(),
     onShouldRetry: (error) => {
       const refusal = refusalOf(error);
+      // `onError` then continues at once, without the pause of a retry.
+      if (error.originalRequest.getMethod() === 'PATCH' && size.shrinkAfter(refusal, Math.min(size.bytes, file.size))) return false;
       const isWorthIt = isWorthRetrying(refusal.problem.status);
       if (refusal.problem.status === 0) void connection.check();
       if (isWorthIt) events.onSetback(refusal);
       return isWorthIt;
     },
     onSuccess: () => events.onDone(),
-    onError: (error) => events.onError(refusalOf(error)),
+    onError: (error) => {
+      if (size.bytes === upload.options.chunkSize) return events.onError(refusalOf(error));
+      upload.options.chunkSize = size.bytes;
+      upload.start();
+    },
   });
   upload.start();
   const pause = (): void => void upload.abort();
@@ -106,9 +115,9 @@ export function encodeMetadata(pairs: Record<string, string>): string {
   return filled.map(([name, value]) => `${name} ${encode(value)}`).join(',');
 }
 
-/** No answer, a server that cannot answer now, or an offset that another request moved. Other errors are final. */
+/** No answer, a request that a proxy has cut, a server that cannot answer now, or an offset that another request moved. Other errors are final. */
 export function isWorthRetrying(status: number | null): boolean {
-  return status !== null && ([0, 408, 409, 429].includes(status) || (status >= 500 && status !== 507));
+  return status !== null && ([0, 200, 408, 409, 429, 499].includes(status) || (status >= 500 && status !== 507));
 }
 
 export function refusalOf(error: Error | DetailedError): RequestFailed {
@@ -135,6 +144,7 @@ export function explainUpload(error: unknown, file: { name: string; size_bytes: 
   const status = error instanceof RequestFailed ? error.problem.status : null;
   if (file.size_bytes === 0) return { ...explanation, what: m.upload_empty_file(), why: null, todo: m.upload_empty_file_hint() };
   if (status === 404 || status === 410) return { ...explanation, what: m.upload_gone(), why: null, todo: m.upload_gone_hint() };
+  if (isProxyLimit(error)) return { ...explanation, what: m.upload_proxy_limit(), why: null, todo: m.upload_proxy_limit_hint() };
   if (status === 415 || status === 422) {
     // The server's reason helps with damaged videos.
     if (mayBeVideo(file.name)) return { ...explanation, what: m.upload_unusable() };
