@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { EngineEvents, Source } from '../../src/video/player/engine';
-import { START_LEAD_S } from '../../src/video/player/live/delay';
+import { startLead_s } from '../../src/video/player/live/delay';
 import { Loader } from '../../src/video/player/loader.svelte';
 
 const MISSING = { kind: 'network', detail: '1001', isMissing: true } as const;
@@ -62,7 +62,7 @@ it('an address is renewed as often as it changes, and otherwise once until someb
 });
 
 it.each([
-  [undefined, -START_LEAD_S],
+  [undefined, -startLead_s(false)],
   [0, 0],
 ])('a broadcast that is opened with the time %s starts at %d', async (start_s, expected_s) => {
   const source = () => ({ dash: 'live', hls: '', duration_s: 1, complete: false, live: true });
