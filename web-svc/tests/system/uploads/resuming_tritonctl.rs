@@ -212,8 +212,8 @@ async fn requests_shrink_to_the_limit_of_the_proxy() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn cut_form_continues_in_smaller_requests() {
-    // Traefik answers like this at its time limit.
-    let setup = Setup::with(1_500_000, "0", r#"if ($content_length ~ "^\d{7}") { return 499; }"#).await;
+    // Traefik answers like this at its time limit. Without a text, nginx would only close the connection.
+    let setup = Setup::with(1_500_000, "0", r#"if ($content_length ~ "^\d{7}") { return 499 "cut"; }"#).await;
     setup.run(UPLOAD);
     setup.assert_one_whole_video(1_500_000).await;
 }
