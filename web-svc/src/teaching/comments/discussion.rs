@@ -114,7 +114,8 @@ impl<'a> Visit<'a> {
 
     /// Returns true if visitors read the public comments of this discussion.
     pub(super) fn is_public(&self, discussion: &Discussion) -> bool {
-        let (home, now) = (self.collections.home.as_ref(), self.app.now());
+        let home = self.collections.home.as_ref();
+        let now = self.app.now();
         self.admits_visitors
             // The managers of the video do not decide for other people's collections.
             && discussion.id.collection_id.is_none_or(|id| Some(id) == self.video.collection)

@@ -234,7 +234,8 @@ pub(super) async fn edit(visit: &Visit<'_>, id: CommentId, patch: &CommentPatch)
 pub(super) async fn delete(visit: &Visit<'_>, id: CommentId) -> Result<(), ApiError> {
     require_writing(visit.caller)?;
     let comment = find_deletable(visit, id).await?;
-    let (app, author) = (visit.app, comment.author);
+    let app = visit.app;
+    let author = comment.author;
     let replies = app.store.replies(comment.video_id, &[id], REPLIES_MAX).await?;
     // The notices go too, so that writing and deleting cannot push others out of a teacher's list.
     for key_of in [NoticeRecord::key_of_comment, CommentRecord::key] {
@@ -242,7 +243,8 @@ pub(super) async fn delete(visit: &Visit<'_>, id: CommentId) -> Result<(), ApiEr
         app.journal.commit(keys.fold(Change::new(), |change, key| change.delete(key, Expect::Anything))).await?;
     }
     if author != visit.person {
-        let (video, collection) = (Some(visit.video.id), comment.collection_id);
+        let video = Some(visit.video.id);
+        let collection = comment.collection_id;
         let noted =
             NotedChange { video, collection, person: Some(author), ..NotedChange::of_access("comment-deleted") };
         app.accounts.note(visit.caller, vec![noted]).await;

@@ -231,7 +231,8 @@ async fn with_grade(store: &Store, person: UserId, added: &GradeRecord) -> Resul
 
 /// The latest choice wins. A like for a video that is deleted meanwhile goes with the next sweep.
 async fn with_like(store: &Store, person: UserId, like: &LikeRecord) -> Result<Option<Write>, StoreError> {
-    let (key, owner) = (LikeRecord::key(like.video_id, person), RecordKey::user(person));
+    let key = LikeRecord::key(like.video_id, person);
+    let owner = RecordKey::user(person);
     let stored = store.get::<LikeRecord>(&key).await?;
     let Some(user) = store.get::<serde::de::IgnoredAny>(&owner).await? else { return Ok(None) };
     if stored.as_ref().is_some_and(|stored| stored.value.at >= like.at) {

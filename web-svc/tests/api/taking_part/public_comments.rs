@@ -57,7 +57,8 @@ async fn discussion_of_a_class_never_becomes_public() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn visitor_needs_both_switches_and_can_change_nothing() {
     let (school, video) = school_with(SETTING).await;
-    let (visitor, list) = (&school.people.anonymous, format!("{video}/comments"));
+    let visitor = &school.people.anonymous;
+    let list = format!("{video}/comments");
     assert_eq!(visitor.get(&list).await.0, 401);
     edit(&school, &video, json!({"public_comments": true})).await;
     let open = comment(&school.people.viewer, &video, json!({"text": "open", "public": true})).await;
