@@ -33,10 +33,20 @@ impl SlideShow<'_> {
         Self::words(slide).into_iter().filter(|word| text.split_whitespace().any(|read| read == *word)).count()
     }
 
-    /// Writes the video. Its keyframes are too far apart for passthrough.
+    /// Writes a video that qualifies for passthrough.
     pub fn generate(&self, file: &Path) {
+        self.generate_with(file, &[]);
+    }
+
+    /// Writes a video with open groups of pictures, which rule out passthrough.
+    pub fn generate_for_encoding(&self, file: &Path) {
+        self.generate_with(file, &["-bf", "1", "-x264-params", "open-gop=1"]);
+    }
+
+    fn generate_with(&self, file: &Path, options: &[&str]) {
         let (graph, seconds) = (self.graph(), self.seconds.iter().sum::<u32>().to_string());
-        clips::generate(file, &["-f", "lavfi", "-i", &graph, "-t", &seconds, "-preset", "ultrafast", "-g", "300"]);
+        let common = ["-f", "lavfi", "-i", &graph, "-t", &seconds, "-preset", "ultrafast", "-g", "300"];
+        clips::generate(file, &[&common, options].concat());
     }
 
     /// Text is drawn only once per second, which saves most of the time.

@@ -21,8 +21,8 @@ const SLIDE_SECONDS: u32 = 6;
 /// Encoding half an hour would take most of the run. So one lecture has all slides, and another one has the real pace.
 pub(in crate::cases) fn thirty_slides(bench: &Bench) -> anyhow::Result<Outcome> {
     let (quick, paced) = (bench.scratch().join("thirty-slides.mp4"), bench.scratch().join("slide-per-minute.mp4"));
-    SlideShow { seconds: &[SLIDE_SECONDS; SLIDES], height: 720, speaker_percent: 20 }.generate(&quick);
-    SlideShow { seconds: &[60; 3], height: 720, speaker_percent: 20 }.generate(&paced);
+    SlideShow { seconds: &[SLIDE_SECONDS; SLIDES], height: 720, speaker_percent: 20 }.generate_for_encoding(&quick);
+    SlideShow { seconds: &[60; 3], height: 720, speaker_percent: 20 }.generate_for_encoding(&paced);
     let (slides, _) = bench.runtime.block_on(read(&quick))?;
     let (paced_slides, cost) = bench.runtime.block_on(read(&paced))?;
     let (camera_slides, camera_cost) = bench.runtime.block_on(read(&sources::camera(bench.scratch())))?;
