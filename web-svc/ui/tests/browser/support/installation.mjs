@@ -15,7 +15,6 @@ import { expect } from '@playwright/test';
 
 const ROOT = path.join(import.meta.dirname, '../../../../..');
 const PROGRAMS = process.env.TRITON_PROGRAMS ?? path.join(ROOT, 'target/debug');
-const REMOVAL_MS = 10_000;
 const run = promisify(execFile);
 
 /** The time limit for work of the server that includes an encode. */
@@ -40,8 +39,8 @@ export function copyFolder(from, to) {
 }
 
 export function removeFolder(folder) {
-  // A child of a killed process may still write a file.
-  return expect(() => run('rm', ['-rf', folder])).toPass({ timeout: REMOVAL_MS });
+  // A child of a killed process may still write a file. Beside other tests, a single attempt can take many seconds.
+  return expect(() => run('rm', ['-rf', folder])).toPass();
 }
 
 /** The default size is the smallest usual one with two qualities. Few frames save time in the encoder and in the browser. */
