@@ -38,6 +38,9 @@ const RECOVERY_TICKS: u32 = 150;
 /// The load also falls while a broadcast stalls.
 const CLOSED_TICKS: u32 = 10;
 const TICKS_PER_FURTHER_ADMISSION: u32 = 4;
+/// A slow tick takes back so much of a recovery. Live viewers all ask at the same moment, about once a second. The mean
+/// delay hides these bursts, although the last viewers of each get their segment too late.
+const SETBACK_TICKS: u32 = 15;
 /// Media come first from this delay on. Storing a live segment takes dozens of steps, and each of them waits so long.
 const BUSY_DELAY: Duration = Duration::from_millis(4);
 /// Android's players give up on an answer after eight seconds.
@@ -183,12 +186,15 @@ impl Gate {
         // With this cap, it takes three bad ticks to refuse anybody.
         self.mean_delay = (self.mean_delay * 3 + delay.min(delay_max * 2)) / 4;
         self.admitted_in_tick = 0;
-        self.calm_ticks = if self.mean_delay > delay_max && connections >= CROWD_MIN {
+        let is_crowded = connections >= CROWD_MIN;
+        self.calm_ticks = if is_crowded && self.mean_delay > delay_max {
             Some(0)
+        } else if is_crowded && delay > delay_max {
+            self.calm_ticks.map(|ticks| ticks.saturating_sub(SETBACK_TICKS))
         } else {
             self.calm_ticks.map(|ticks| ticks + 1).filter(|ticks| *ticks < RECOVERY_TICKS)
         };
-        self.is_busy = self.calm_ticks.is_some() || (self.mean_delay > BUSY_DELAY && connections >= CROWD_MIN);
+        self.is_busy = self.calm_ticks.is_some() || (is_crowded && self.mean_delay > BUSY_DELAY);
     }
 
     pub fn admit(&mut self) -> bool {

@@ -29,6 +29,27 @@ fn admissions_rise_slowly_after_an_overload() {
     assert_eq!([10, 100, 150].map(|ticks| admitted(3, ticks, 5000)), [0, 22, 1000]);
 }
 
+/// The number of newcomers who are admitted in the minute after an overload, if each period begins with a slow tick.
+fn admitted_between_bursts(period_ticks: usize) -> usize {
+    let mut gate = Gate { delay_max: Some(Duration::from_millis(100)), calm_ticks: Some(0), ..Gate::default() };
+    let mut waiting = 1000;
+    for tick in 0..600 {
+        gate.tick(Duration::from_millis(if tick % period_ticks == 0 { 400 } else { 1 }), 5000);
+        waiting -= (0..waiting).filter(|_| gate.admit()).count();
+    }
+    1000 - waiting
+}
+
+#[test]
+fn burst_with_each_live_segment_keeps_newcomers_waiting() {
+    assert_eq!(admitted_between_bursts(10), 0);
+}
+
+#[test]
+fn rare_bursts_only_slow_down_a_recovery() {
+    assert_eq!(admitted_between_bursts(30), 1000);
+}
+
 /// A service that admits nobody until the test changes its gate.
 fn overloaded() -> Admission {
     let admission = Admission::new(Some(Duration::from_millis(100)));
