@@ -1,7 +1,9 @@
 # The services of TritonTube: `--target web` (also the worker, tritonctl and the speech engines), `--target storage`, `--target all-in-one`.
-# The sources are one Debian image, Debian's packages, crates.io and npm. BuildKit is optional: without
+# The sources are one Debian image, Debian's packages, the compiler of Rust's image, crates.io and npm. BuildKit is optional: without
 # it, Docker builds every stage before the target, so the quick ones come first.
 ARG BASE_IMAGE=debian:trixie-slim
+# scripts/images.sh reads this line.
+ARG RUST_IMAGE=rust:1.100-slim
 
 # Copies the whole workspace, because a list of crates would soon be out of date. Files that do not affect the programs are in
 # .dockerignore, or removed here.
@@ -65,12 +67,15 @@ CMD ["web-svc"]
 
 FROM ${BASE_IMAGE} AS ui
 RUN apt-get update \
- && apt-get install -y --no-install-recommends ca-certificates nodejs npm \
+ && apt-get install -y --no-install-recommends ca-certificates libatomic1 nodejs npm \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb
 COPY deploy/ca/ /tmp/ca/
 RUN find /tmp/ca -name '*.crt' -exec cat {} + >>/etc/ssl/certs/ca-certificates.crt
 ENV NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt \
     npm_config_audit=false npm_config_fund=false npm_config_update_notifier=false
+# Debian's Node.js is too old for the page. The npm packages `node-linux-*` contain the official binary.
+RUN npm install --prefix /opt/node --no-save --ignore-scripts "node-linux-$(node --print process.arch)@26" npm@11
+ENV PATH=/opt/node/node_modules/.bin:$PATH
 WORKDIR /src/web-svc/ui
 COPY web-svc/ui/package.json web-svc/ui/package-lock.json ./
 RUN npm ci
@@ -78,16 +83,20 @@ COPY web-svc/ui/ ./
 COPY docs/ /src/docs/
 RUN npm run build
 
-# Debian updates `rustc-web` for its browsers. Its `rustc` is too old for this workspace.
+# Debian's compilers are too old for this workspace.
+FROM ${RUST_IMAGE} AS toolchain
+RUN cp -a "$(rustc --print sysroot)" /toolchain
+
+# The programs are linked with the libraries of the image in which they run.
 FROM ${BASE_IMAGE} AS rust
 RUN apt-get update \
  && apt-get install -y --no-install-recommends \
-      ca-certificates cargo-web cmake g++ gcc libc6-dev libprotobuf-dev libssl-dev lld make pkg-config \
-      protobuf-compiler rustc-web \
+      ca-certificates cmake g++ gcc libc6-dev libprotobuf-dev libssl-dev lld make pkg-config protobuf-compiler \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb
+COPY --from=toolchain /toolchain /usr/local/rust
 COPY deploy/ca/ /tmp/ca/
 RUN find /tmp/ca -name '*.crt' -exec cat {} + >>/etc/ssl/certs/ca-certificates.crt
-ENV CARGO_HOME=/usr/local/cargo PATH=/usr/local/cargo/bin:$PATH \
+ENV CARGO_HOME=/usr/local/cargo PATH=/usr/local/cargo/bin:/usr/local/rust/bin:$PATH \
     CARGO_TERM_PROGRESS_WHEN=never CARGO_INCREMENTAL=0 RUSTFLAGS=-Clink-arg=-fuse-ld=lld
 ARG CARGO_CHEF_VERSION=0.1.78
 # Optimising cargo-chef would take longer than it saves.

@@ -6,7 +6,7 @@ source scripts/docker.sh
 
 readonly TRITON_TAG="${TRITON_TAG:-local}"
 
-scripts/images.sh
+if [ -n "${PROGRAMS:-}" ]; then scripts/images.sh; else scripts/images.sh rust; fi
 choose_builder
 if [ -n "${PROGRAMS:-}" ]; then
   SCRATCH=$(mktemp -d)

@@ -45,7 +45,7 @@ choose_project() {
 
 # Builds each image once. Other services use the same images. Each week, they get the security updates of Debian.
 build() {
-  scripts/images.sh
+  scripts/images.sh rust
   choose_builder
   say "Building the images (the first time takes a while)"
   TRITON_BUILD_COMMIT="${TRITON_BUILD_COMMIT:-$(git --git-dir .git rev-parse --verify HEAD 2>/dev/null || true)}" \

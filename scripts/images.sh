@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Prepares a Debian machine for `docker compose build`: installs Compose, starts a container engine and gets the base
 # image. If no registry delivers the image, debootstrap makes one with the same name. The builds also get the
-# certificates of this machine.
+# certificates of this machine. `images.sh rust` also gets the image with the compiler, or makes it from this machine's Rust.
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 BASE_IMAGE="${BASE_IMAGE:-debian:trixie-slim}"
@@ -64,6 +64,22 @@ make_base_image() {
   tar -C "$root/rootfs" -c . | docker import --change 'CMD ["bash"]' - "$BASE_IMAGE"
 }
 
+rust_image() {
+  local image
+  image=$(sed -n 's/^ARG RUST_IMAGE=//p' deploy/services.Dockerfile)
+  if docker image inspect "$image" >/dev/null 2>&1; then return 0; fi
+  if timeout "$PULL_SECONDS" docker pull "$image"; then return 0; fi
+  [[ "$(rustc --version 2>/dev/null)" =~ ^rustc\ ([0-9]+\.[0-9]+) && "$image" == "rust:${BASH_REMATCH[1]}-"* ]] ||
+    fail "no registry has $image, and making it needs that version of Rust from https://rustup.rs"
+  say "Making $image from the Rust of this machine: no registry has it"
+  docker build --quiet --tag "$image" --file - "$(rustc --print sysroot)" <<DOCKERFILE
+FROM $BASE_IMAGE
+COPY bin /usr/local/rust/bin
+COPY lib /usr/local/rust/lib
+ENV PATH=/usr/local/rust/bin:\$PATH
+DOCKERFILE
+}
+
 # Copies the certificates of this machine if it has more than Debian's package. Behind a proxy that ends TLS, the builds need them to
 # reach package registries.
 certificates() {
@@ -75,4 +91,5 @@ certificates() {
 
 engine
 base_image
+[ "${1:-}" != rust ] || rust_image
 certificates
