@@ -8,8 +8,8 @@ if [ "$(uname -s)" != Linux ] && [[ ! "${0##*/} ${1:-}" =~ ^((all-in-one|compose
 fi
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-# The oldest version that Vite 8 supports. Debian 12 has Node.js 18.
-readonly NODE_OLDEST=20.19.0
+# The same as `engines` in the files package.json. Debian 12 has Node.js 18.
+readonly NODE_OLDEST=26
 # scripts/install.sh installs Node.js here if the version of the system is too old.
 readonly NODE_PREFIX="$PWD/.run/node"
 # scripts/install.sh installs the Python packages of checkers/ here.
@@ -49,9 +49,8 @@ fail() {
 node_is_new_enough() {
   local version
   version=$(node --version 2>/dev/null) || return 1
-  # Vite does not support the versions from 21.0 to 22.11 either.
-  [[ ! "$version" =~ ^v(21|22\.([0-9]|1[01]))\. ]] || return 1
-  [ "$(printf '%s\n' "$NODE_OLDEST" "${version#v}" | sort -V | head -n1)" = "$NODE_OLDEST" ]
+  version=${version#v}
+  [ "${version%%.*}" -ge "$NODE_OLDEST" ]
 }
 
 # Succeeds if Compose works, as a part of `docker` or as the older program.

@@ -19,7 +19,7 @@
 #   install.sh compose  a Docker engine with Compose, and debootstrap for its base image
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
-readonly NODE_FALLBACK=22.23.3
+readonly NODE_FALLBACK=26.15.1
 RUST_OLDEST=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
 readonly RUST_OLDEST
 # web-svc/src/ingest/speech/published.rs pins the same commits.
@@ -165,7 +165,7 @@ install_node() {
   esac
   say "Installing Node.js $NODE_FALLBACK into .run/node (this system's is $(node --version 2>/dev/null || echo absent))"
   mkdir -p "$NODE_PREFIX"
-  npm install --prefix "$NODE_PREFIX" --no-save --ignore-scripts "node-linux-$machine@$NODE_FALLBACK" npm@10
+  npm install --prefix "$NODE_PREFIX" --no-save --ignore-scripts "node-linux-$machine@$NODE_FALLBACK" npm@11
   "$NODE_PREFIX/node_modules/.bin/node" --version
 }
 

@@ -14,7 +14,7 @@ fi
 
 require_node() {
   if node_is_new_enough && command -v npm >/dev/null; then return 0; fi
-  fail "install Node.js 22.12 or later with npm (https://nodejs.org), and build again. In a checkout, 'make run' does this for you"
+  fail "install Node.js $NODE_OLDEST or later with npm (https://nodejs.org), and build again. In a checkout, 'make run' does this for you"
 }
 
 # Two stages of the tests call this at the same time.
