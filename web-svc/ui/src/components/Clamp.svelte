@@ -27,7 +27,7 @@
   });
 </script>
 
-<div class="box" class:expanded bind:this={box} style:--lines={lines}>
+<div class={['box', { expanded }]} bind:this={box} style:--lines={lines}>
   {@render children()}
 </div>
 {#if overflows}

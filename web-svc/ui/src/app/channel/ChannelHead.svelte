@@ -60,7 +60,7 @@
 
 {#if isEditing && session.user}<ChannelForm user={session.user} {channel} onSave={onChange} onClose={() => (isEditing = false)} />{/if}
 {#if channel.owner_id}
-  {@const owner = channel.owner_id}
+  {const owner = $derived(channel.owner_id)}
   <Dialog title={m.channels_remove()} bind:open={isAsking}>
     <p>{m.channels_remove_hint({ name: channel.name })}</p>
     {#if removing.error}<Notice error={removing.error} />{/if}

@@ -117,10 +117,10 @@
   {/if}
   <p class="muted" id={hintId}>{isManual ? m.collections_arrange_hint() : m.collections_arrange_fixed()}</p>
 </div>
-<ol class:dragging={drag.from !== null} aria-label={m.home_sort()} aria-busy={unsaved > 0}>
+<ol class={{ dragging: drag.from !== null }} aria-label={m.home_sort()} aria-busy={unsaved > 0}>
   {#each videos.items as video, index (video.id)}
-    {@const title = video.title || m.shell_untitled()}
-    <li class:held={drag.from === index} style:translate="0 {drag.shift_px(index)}px">
+    {const title = $derived(video.title || m.shell_untitled())}
+    <li class={{ held: drag.from === index }} style:translate="0 {drag.shift_px(index)}px">
       <span class="muted number">{index + 1}</span>
       <Thumbnail {video} />
       <span class="title">{title}</span>

@@ -177,7 +177,7 @@
     {#if page.progress && (!can_manage || hasFinished)}<CourseProgress {id} progress={page.progress} />{/if}
     <div class="chips">
       {#if page.resume}
-        {@const label = m.collections_continue_named({ title: page.resume.title })}
+        {const label = $derived(m.collections_continue_named({ title: page.resume.title }))}
         <a class="button primary" href={watchPath(page.resume.id, undefined, undefined, id)} aria-label={label} title={label}>
           <Icon icon={StepForward} />{m.collections_continue()}
         </a>

@@ -82,10 +82,12 @@
     {:else}
       <ul class="grid" aria-busy={videos.loading}>
         {#each videos.items as video (video.id)}
-          {@const entries = videoEntries(video, page, entryActions(video, page))}
-          {@const share = video.live ? undefined : shares.get(video.id)}
+          {const entries = $derived(videoEntries(video, page, entryActions(video, page)))}
+          {const share = $derived(video.live ? undefined : shares.get(video.id))}
           <!-- For a learner, the bar shows the share that counts. The position would look finished after a jump to the end. -->
-          {@const position_ms = share ? (video.duration_ms ?? 0) * (share.finished ? 1 : share.watched.percent / 100) : video.position_ms}
+          {const position_ms = $derived(
+            share ? (video.duration_ms ?? 0) * (share.finished ? 1 : share.watched.percent / 100) : video.position_ms,
+          )}
           <VideoCard {video} {collection} {position_ms} level={2} {entries}>
             {#if share}<ShareLabel {share} />{/if}
           </VideoCard>

@@ -23,7 +23,7 @@
   <video
     playsinline
     aria-label={m.cut_preview()}
-    class:removed={editing.gap}
+    class={{ removed: editing.gap }}
     onclick={() => editing.preview.toggle()}
     oncanplay={() => (loader.failure = null)}
     {@attach (media) => loader.attach(media)}

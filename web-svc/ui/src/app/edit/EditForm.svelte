@@ -98,7 +98,7 @@
   <p class="muted">{m.sharing_who_now({ who: whoCanWatch(latest) })}. {#if latest.home && !launch.token}{m.sharing_home_adds()}{/if}</p>
   {#if !launch.token}<Audience value={form.audience} home={latest.home} owner={start.video.owner} onChange={(value) => (form.audience = value)} />{/if}
   {#if form.newer}
-    {@const { title, description, visibility, tags } = form.newer}
+    {const { title, description, visibility, tags } = $derived(form.newer)}
     <div class="notice warning" role="alert">
       <div>
         <strong>{m.edit_newer()}</strong>

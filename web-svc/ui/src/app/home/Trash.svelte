@@ -70,7 +70,7 @@
     <p class="muted about">{m.home_trash_hint()}</p>
     <ul class="grid" aria-busy={list?.loading}>
       {#each list?.items ?? [] as video (video.id)}
-        {@const title = titleOf(video)}
+        {const title = $derived(titleOf(video))}
         <li data-video={video.id}>
           <Thumbnail {video} />
           <h2 class="card-title" title={video.title}>{title}</h2>

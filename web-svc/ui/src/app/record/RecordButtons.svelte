@@ -57,7 +57,7 @@
     <button class="button" type="button" aria-disabled={recorder.isStarting} onclick={goLive}><Icon icon={Radio} />{m.live_go()}</button>
   {/if}
   {#if recording?.isRunning && !recording.isBroadcast}
-    {@const isPaused = recording.stage === 'paused'}
+    {const isPaused = $derived(recording.stage === 'paused')}
     <button class="button" type="button" onclick={() => (isPaused ? recording.resume() : recording.pause())}>
       <Icon icon={isPaused ? Play : Pause} />{isPaused ? m.record_resume() : m.record_pause()}
     </button>
@@ -73,7 +73,7 @@
 
 {#if recording?.isBroadcast && recording.isRunning}<EndQuestion bind:open={isEnding} onEnd={() => recording.stop()} />{/if}
 {#if recording}
-  {@const isRefused = recording.stage === 'refused'}
+  {const isRefused = $derived(recording.stage === 'refused')}
   <Dialog title={isRefused ? m.record_close_question() : m.record_discard_question()} bind:open={isAsking}>
     <p>{isRefused ? m.record_close_hint() : m.record_discard_hint()}</p>
     {#snippet footer()}

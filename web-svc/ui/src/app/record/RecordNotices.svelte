@@ -51,8 +51,9 @@
   {@render warning(space_ms > 0 ? m.record_little_space({ time: formatAbout(space_ms) }) : m.record_no_space(), m.upload_quota_hint())}
 {/if}
 {#if recording && delay}
-  {@const hint =
-    recording.stage === 'discarding' ? m.record_discard_waits() : recording.isBroadcast ? m.live_keep_open() : m.record_keep_open()}
+  {const hint = $derived(
+    recording.stage === 'discarding' ? m.record_discard_waits() : recording.isBroadcast ? m.live_keep_open() : m.record_keep_open(),
+  )}
   {@render warning(delay, hint, delayActions)}
 {/if}
 {#if recording?.isRunning}

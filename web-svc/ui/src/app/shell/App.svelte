@@ -167,7 +167,7 @@
 <svelte:window onbeforeunload={warnBeforeLeaving} onpageshow={refreshRestored} />
 
 {#if shown}
-  {@const { Page, route, path } = shown}
+  {const { Page, route, path } = $derived(shown)}
   <Frame page={route.page} bind:main>
     {#if route.page !== 'watch'}{#key path}<Page {...route} />{/key}{/if}
     {#each openVideo.page ? [openVideo.page] : [] as opened (opened.key)}<opened.Page {...opened.route} />{/each}

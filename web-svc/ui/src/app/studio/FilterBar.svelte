@@ -66,7 +66,7 @@
     onChoose={(sort) => change({ sort })}
   />
   {#each STATES as { state, name } (state)}
-    {@const isOn = filters.state === state}
+    {const isOn = $derived(filters.state === state)}
     {#if figures?.[state] || isOn}
       <button class="chip" type="button" aria-pressed={isOn} onclick={() => change({ state: isOn ? undefined : state })}>
         {name()} <span class="number">{figures?.[state]}</span>

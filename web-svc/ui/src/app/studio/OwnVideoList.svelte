@@ -249,7 +249,7 @@
 {/if}
 
 {#if opened?.part === 'collection'}
-  {@const before = opened.videos}
+  {const before = $derived(opened.videos)}
   <MoveToCollection
     videos={before}
     onmoved={(moved) => changes.showMoved(before, moved)}

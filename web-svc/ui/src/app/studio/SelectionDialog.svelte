@@ -9,6 +9,7 @@
   import { revealsLocation, type Video } from '../../api/video';
   import Dialog from '../../components/Dialog.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
+  import ListCheckbox from '../../components/fields/ListCheckbox.svelte';
   import TagsField from '../../components/fields/TagsField.svelte';
   import { Attempt } from '../../api/attempt.svelte';
   import { session } from '../../api/session.svelte';
@@ -103,7 +104,7 @@
         <fieldset class="field">
           <legend>{m.studio_remove_partial_tags()}</legend>
           {#each partialTags as tag (tag)}
-            <label class="check-row"><input class="check" type="checkbox" value={tag} bind:group={removedTags} />{tag}</label>
+            <label class="check-row"><ListCheckbox value={tag} among={partialTags} bind:chosen={removedTags} />{tag}</label>
           {/each}
         </fieldset>
       {/if}

@@ -109,7 +109,7 @@
             </span>
           </p>
         {:else if isActive(video) && !video.live}
-          {@const left_ms = readyIn_ms(video)}
+          {const left_ms = $derived(readyIn_ms(video))}
           <p class="state">
             <span class="ring" style:--value={Math.max(0.08, video.progress)}></span>
             {#if video.state === 'uploading'}{m.home_arriving()}

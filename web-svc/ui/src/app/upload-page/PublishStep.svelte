@@ -29,7 +29,7 @@
 </script>
 
 {#if single?.video && isPlayable(single.video)}
-  {@const { id } = single.video}
+  {const { id } = $derived(single.video)}
   <Poster video={single.video} onChoose={async (choice, generation) => single.update(await choosePoster(id, choice, generation))} />
 {/if}
 {#if waiting.length > 0}

@@ -186,7 +186,7 @@
         <div class="total">
           <div><ListHead {tally} /></div>
           {#if fresh.length > 1}
-            {@const isAll = selected.length >= fresh.length}
+            {const isAll = $derived(selected.length >= fresh.length)}
             {@render action(ListChecks, isAll ? m.upload_select_none() : m.upload_select_all(), () => (chosen = isAll ? [] : fresh))}
           {/if}
           {#if selected.length > 0 && !isWide}
@@ -240,7 +240,7 @@
 </Gate>
 
 {#if !isWide && edited.length > 0}
-  {@const [item] = edited}
+  {const [item] = $derived(edited)}
   <Dialog title={detailsTitle} bind:open={isOpen}>
     <UploadDetails items={edited} />
     {#snippet footer()}
@@ -262,7 +262,7 @@
 {/if}
 
 {#snippet destination(id: string | null | undefined, hasUploads: boolean)}
-  {@const home = id ? destinations.get(id) : undefined}
+  {const home = $derived(id ? destinations.get(id) : undefined)}
   {#if home}<Destination collection={home} {hasUploads} />{/if}
 {/snippet}
 

@@ -36,7 +36,7 @@
   </p>
 {/if}
 {#if item.duplicateOf && item.id}
-  {@const { id } = item}
+  {const id = $derived(item.id)}
   <p class="note">
     <Icon icon={Copy} small />
     <span>{m.collect_duplicate()}</span>
@@ -45,7 +45,7 @@
   </p>
 {/if}
 {#if item.video && revealsLocation(item.latest ?? item.video)}
-  {@const { id } = item.video}
+  {const { id } = $derived(item.video)}
   <p class="note">
     <Icon icon={MapPin} small />
     <span>{m.sharing_download_location()}</span>

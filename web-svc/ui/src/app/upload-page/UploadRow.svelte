@@ -146,7 +146,7 @@
       {#if status.text}
         <span>{status.text}</span>
       {:else}
-        {@const left_ms = timeLeft(item.size_bytes - item.sent_bytes, item.bytes_per_s)}
+        {const left_ms = $derived(timeLeft(item.size_bytes - item.sent_bytes, item.bytes_per_s))}
         <span class="one-line">
           {formatBytesOf(item.sent_bytes, item.size_bytes)}
           {#if left_ms !== null} · {m.shell_left({ time: formatRough(left_ms) })}{/if}
@@ -179,7 +179,7 @@
         {m.shell_try_again()}
       </button>
     {:else if item.id}
-      {@const { id } = item}
+      {const id = $derived(item.id)}
       {#if video && isPlayable(video)}
         <a class="icon-button" href={watchPath(id)} title={m.upload_watch()} aria-label={m.upload_of({ action: m.upload_watch(), title })}><Icon icon={Play} /></a>
       {/if}

@@ -11,6 +11,6 @@
 <EmptyState title={session.signedOut ? m.watch_gone_signed_out() : m.watch_gone()} icon={session.signedOut ? Lock : VideoOff}>
   <p>{session.signedOut ? m.watch_gone_sign_in() : m.watch_gone_hint()}</p>
   {#if session.signedOut}<a class="button primary" href={loginPath(navigation.path)}>{m.shell_sign_in()}</a>{/if}
-  <a class="button" class:primary={!session.signedOut} href="/">{m.shell_go_home()}</a>
+  <a class={['button', { primary: !session.signedOut }]} href="/">{m.shell_go_home()}</a>
   {#if session.mayUpload}<a href="/trash">{m.watch_gone_trash()}</a>{/if}
 </EmptyState>

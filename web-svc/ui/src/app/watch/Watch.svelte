@@ -206,7 +206,7 @@
     <TryAgain onLoad={() => void watched.load()} />
   </Notice>
 {:else}
-  <div class={isSmall ? 'small-player' : 'watch'} class:portrait={isPortrait(video)} data-theatre={inTheatre || undefined} {@attach float}>
+  <div class={[isSmall ? 'small-player' : 'watch', { portrait: isPortrait(video) }]} data-theatre={inTheatre || undefined} {@attach float}>
     <div class="player">
       {#if !video}
         <div class="room" role="status" aria-label={m.watch_loading()}></div>

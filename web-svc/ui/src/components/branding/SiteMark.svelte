@@ -17,7 +17,7 @@
 </script>
 
 <img src={picture.url} alt="" {width} height={HEIGHT_PX} style:height="{HEIGHT_PX}px" />
-{#if !isAlone}<span class:long={name.length > SHORT_CHARS_MAX} dir="auto">{name}</span>{/if}
+{#if !isAlone}<span class={{ long: name.length > SHORT_CHARS_MAX }} dir="auto">{name}</span>{/if}
 
 <style>
   img {

@@ -26,7 +26,7 @@
     <p class="offline" role="status">{connection.state === 'offline' ? m.errors_offline() : m.errors_unreachable()}</p>
   {/if}
   {#if toaster.current}
-    {@const toast = toaster.current}
+    {const toast = $derived(toaster.current)}
     {#key toast}
       <Undo text={toast.text} action={toast.action} onUndo={toast.undo ? () => undo(toast) : null} onEnd={() => toaster.hide()} />
     {/key}

@@ -35,8 +35,8 @@
 <button class={['button', { primary }]} type="button" {disabled} aria-label={label} data-focus={focused || undefined} onclick={() => void copy()}>
   <!-- Both contents keep their room, so that the button never changes its width. -->
   <span class="contents">
-    <span class:away={message !== null}><Icon {icon} />{action}</span>
-    <span class:away={message === null} aria-hidden="true"><Icon icon={result === 'failed' ? icon : Check} />{message ?? m.shell_copied()}</span>
+    <span class={{ away: message !== null }}><Icon {icon} />{action}</span>
+    <span class={{ away: message === null }} aria-hidden="true"><Icon icon={result === 'failed' ? icon : Check} />{message ?? m.shell_copied()}</span>
   </span>
 </button>
 <span class="visually-hidden" role="status">{message}</span>

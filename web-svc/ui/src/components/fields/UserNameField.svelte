@@ -51,7 +51,7 @@
   {#if hint}<span id={`${id}-hint`} class="hint">{hint}</span>{/if}
   <div id={`${id}-problem`} role="status">
     {#if isTaken && taken}
-      {@const { name, free } = taken}
+      {const { name, free } = $derived(taken)}
       <p class="problem">
         <Icon icon={CircleAlert} small />
         <span>{m.account_taken({ name })} <button class="link-button" type="button" onclick={() => (value = free)}>{m.account_use_free({ name: free })}</button></span>

@@ -50,7 +50,7 @@
         {#if entry === 'line'}
           <hr />
         {:else if 'choices' in entry}
-          {@const hasHints = entry.choices.some((choice) => choice.hint)}
+          {const hasHints = $derived(entry.choices.some((choice) => choice.hint))}
           <!-- Choices with hints are entries that close the menu. Others are buttons side by side, which leave it open. -->
           <DropdownMenu.RadioGroup
             value={entry.value}

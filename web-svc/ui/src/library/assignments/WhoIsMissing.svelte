@@ -20,12 +20,12 @@
 
 {#if answer.error}<Notice error={answer.error} />{/if}
 {#if answer.value}
-  {@const { expected, missing, typed_names } = answer.value}
+  {const { expected, missing, typed_names } = $derived(answer.value)}
   {#if expected === 0 && !group}
     <p class="muted">{m.desk_nobody_named()}</p>
   {:else}
-    {@const done = expected - missing.length}
-    {@const label = m.desk_handed_in({ count: done, total: expected })}
+    {const done = $derived(expected - missing.length)}
+    {const label = $derived(m.desk_handed_in({ count: done, total: expected }))}
     <div class="count">
       <strong class="number">{label}</strong>
       <ProgressBar {label} share={done / Math.max(1, expected)} />

@@ -50,7 +50,7 @@
 {#if deleting.error}<Notice error={deleting.error} />{/if}
 <ul>
   {#each textsOf(video, of) as caption (caption.language)}
-    {@const name = captionName(caption)}
+    {const name = $derived(captionName(caption))}
     <li data-caption={of === 'captions' ? caption.language : undefined}>
       <span><strong>{name}</strong><span class="muted">{about(caption)}</span></span>
       <button class="icon-button" type="button" aria-label={WORDS[of].edit({ name })} onclick={() => correct(caption)}>

@@ -28,7 +28,7 @@
     </a>
   {/each}
   {#each pins.items as collection (collection.id)}
-    {@const cover = coverUrl(collection)}
+    {const cover = $derived(coverUrl(collection))}
     <a class="nav-item" href={collectionPath(collection.id)} aria-current={collection.id === current ? 'page' : undefined}>
       {#if cover}<img src={cover} alt="" loading="lazy" />{:else}<Icon icon={Layers} />{/if}
       <span class="label">{collection.title}</span>

@@ -121,12 +121,12 @@
   <Avatar name={author} />
   <div class="content">
     <div class="facts">
-      <strong class:manager={comment.by_manager}>{author}</strong>
+      <strong class={{ manager: comment.by_manager }}>{author}</strong>
       {#if comment.by_manager}<span class="badge">{m.comments_manager()}</span>{/if}
       <time class="muted" datetime={comment.created_at} title={formatMoment(comment.created_at)}>{formatAgo(comment.created_at)}</time>
       {#if comment.edited}<span class="muted">{m.comments_edited()}</span>{/if}
       {#if comment.at_ms !== null}
-        {@const time = formatDuration(comment.at_ms) || '0:00'}
+        {const time = $derived(formatDuration(comment.at_ms) || '0:00')}
         {#if onTime}{@render stamp(time, comment.at_ms / 1000, 'badge good')}{:else}<span class="badge number">{time}</span>{/if}
       {/if}
       {#if comment.pinned}<span class="badge"><Icon icon={Pin} />{m.comments_pinned()}</span>{/if}

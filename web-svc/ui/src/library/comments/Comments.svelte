@@ -223,7 +223,7 @@
       </ul>
       {#if page.next_cursor}<button class="button" type="button" onclick={() => void open.showMore()}>{m.comments_show_more()}</button>{/if}
     {:else}
-      {@const { collection: id, can_manage } = discussion}
+      {const { collection: id, can_manage } = $derived(discussion)}
       <div class="off">
         <p class="muted">{m.comments_off()}</p>
         {#if video.can_manage}<button class="button" type="button" onclick={() => allowOnVideo(true)}>

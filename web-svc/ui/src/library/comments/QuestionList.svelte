@@ -30,7 +30,7 @@
 {:else}
   <ul aria-busy={questions.loading}>
     {#each questions.items as question (question.comment.id)}
-      {@const { video_id, video_title, discussion, comment } = question}
+      {const { video_id, video_title, discussion, comment } = $derived(question)}
       <li>
         <h2>{video_title || m.shell_untitled()}</h2>
         <div class="facts muted">

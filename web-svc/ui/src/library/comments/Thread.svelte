@@ -35,7 +35,7 @@
   }
 </script>
 
-<li id="comment-{thread.id}" class:marked={isMarked}>
+<li id="comment-{thread.id}" class={{ marked: isMarked }}>
   <CommentItem comment={thread} {open} {duration_ms} {onTime} />
   <div class="replies">
     {#each thread.replies as comment (comment.id)}<CommentItem {comment} {open} {duration_ms} {onTime} />{/each}

@@ -39,7 +39,7 @@
 
 <LinkGate guest={playlist} lockedTitle={m.guest_locked_collection()}>
   {#if shared}
-    {@const { title, description, video_count, download } = shared.collection}
+    {const { title, description, video_count, download } = $derived(shared.collection)}
     <div class="playlist">
       <header>
         <div>

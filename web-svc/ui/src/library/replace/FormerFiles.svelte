@@ -53,7 +53,7 @@
   {#if changing.error}<Notice error={changing.error} />{/if}
   <ul>
     {#each former as file (file.id)}
-      {@const name = file.file_name}
+      {const name = $derived(file.file_name)}
       <li>
         <span>
           <strong>{name}</strong>

@@ -96,7 +96,7 @@
   {#if upload?.error}
     <Notice error={upload.error}><button class="button" type="button" onclick={() => upload.cancel()}>{m.shell_close()}</button></Notice>
   {:else if upload && !files.replacement}
-    {@const label = m.replace_uploading({ name: upload.file.name })}
+    {const label = $derived(m.replace_uploading({ name: upload.file.name }))}
     <div class="notice">
       <div class="sending">
         <strong>{label}</strong>

@@ -14,7 +14,7 @@
 <ul class="sources" aria-label={m.channels_found()}>
   {#each channels as channel (channel.handle)}<ChannelCard {channel} />{/each}
   {#each collections as collection (collection.id)}
-    {@const cover = coverUrl(collection)}
+    {const cover = $derived(coverUrl(collection))}
     <li>
       <a class="source" href={collectionPath(collection.id)}>
         <span class="thumb">

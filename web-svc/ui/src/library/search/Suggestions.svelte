@@ -147,7 +147,7 @@
         </a>
       {/each}
       {#each found?.items ?? [] as item (item.video.id)}
-        {@const hit = hitOf(item, found?.q ?? q)}
+        {const hit = $derived(hitOf(item, found?.q ?? q))}
         <a
           class="menu-item"
           role="option"

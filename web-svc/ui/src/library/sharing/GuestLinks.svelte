@@ -71,8 +71,8 @@
 {#if links.items.length > 0}
   <ul aria-label={m.sharing_links()}>
     {#each links.items as link (link.id)}
-      {@const name = link.name || m.sharing_link()}
-      <li class:newest={link.id === newest && !links.ended.includes(link.id)} {@attach link.id === newest && scrollHere}>
+      {const name = $derived(link.name || m.sharing_link())}
+      <li class={{ newest: link.id === newest && !links.ended.includes(link.id) }} {@attach link.id === newest && scrollHere}>
         {#if links.ended.includes(link.id)}
           <Undo text={m.sharing_link_ended({ name })} onUndo={() => links.restore(link.id)} onEnd={() => links.forget(link.id)} />
         {:else}

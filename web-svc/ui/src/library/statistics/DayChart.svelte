@@ -48,7 +48,7 @@
 >
   <rect class="chosen" x={index * width} {width} height="100" />
   {#each bars as bar, at (bar.name)}
-    {@const height = bar[figure] > 0 ? Math.max(1, (bar[figure] / top) * 100) : 0}
+    {const height = $derived(bar[figure] > 0 ? Math.max(1, (bar[figure] / top) * 100) : 0)}
     <rect x={(at + (1 - BAR_WIDTH) / 2) * width} y={100 - height} width={width * BAR_WIDTH} {height} />
   {/each}
 </Plot>

@@ -55,7 +55,7 @@
       <TryAgain onLoad={() => void loading.run(load)} />
     </Notice>
   {:else if statistics}
-    {@const { views, watched_ms, days, retention, videos } = statistics}
+    {const { views, watched_ms, days, retention, videos } = $derived(statistics)}
     <div class="page">
       <div class="head">
         <a class="icon-button" href={collection ? collectionPath(id) : watchPath(id)} aria-label={m.statistics_back({ title })}>

@@ -3,6 +3,7 @@
   import { endsInDays } from '../../api/library/share-urls';
   import CopyField from '../../components/fields/CopyField.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
+  import ListCheckbox from '../../components/fields/ListCheckbox.svelte';
   import { Attempt } from '../../api/attempt.svelte';
   import { m } from '../../paraglide/messages';
 
@@ -43,7 +44,7 @@
     <fieldset class="field">
       <legend>{m.account_token_may()}</legend>
       {#each scopesFor(user.role) as scope (scope.value)}
-        <label class="check-row"><input class="check" type="checkbox" value={scope.value} bind:group={scopes} />{scope.name()}</label>
+        <label class="check-row"><ListCheckbox value={scope.value} among={scopesFor(user.role).map(({ value }) => value)} bind:chosen={scopes} />{scope.name()}</label>
       {/each}
     </fieldset>
     <label class="field">

@@ -63,7 +63,7 @@
   {#if sessions.length > 0}
     <ul>
       {#each sessions as session (session.id)}
-        {@const name = deviceName(session.user_agent)}
+        {const name = $derived(deviceName(session.user_agent))}
         <li>
           <div>
             <strong>{name}</strong>

@@ -59,8 +59,8 @@
 <svelte:window onhashchange={() => (token = setupToken(location.hash))} />
 
 {#if step}
-  {@const failed = step === 'videos' ? m.account_closing_failed() : m.site_setup_failed()}
-  {@const running = step === 'videos' ? m.account_closing() : m.site_setup_saving()}
+  {const failed = $derived(step === 'videos' ? m.account_closing_failed() : m.site_setup_failed())}
+  {const running = $derived(step === 'videos' ? m.account_closing() : m.site_setup_saving())}
   <Entrance title={m.shell_protect()} hint={attempt.error ? failed : running} {picture}>
     {#if attempt.error}
       <Notice error={attempt.error} />

@@ -55,7 +55,7 @@
       </dd>
     {/if}
     {#if first}
-      {@const [day, from, to] = [formatDate(first.at), formatBytes(first.used_bytes), formatBytes(space.used_bytes)]}
+      {const [day, from, to] = $derived([formatDate(first.at), formatBytes(first.used_bytes), formatBytes(space.used_bytes)])}
       <dd class="chart">
         <svg
           viewBox="0 0 {WIDTH} {HEIGHT}"
@@ -75,7 +75,7 @@
     <dt>{m.machines_backup()}</dt>
     <dd class="fact">{last_backup ? formatAgo(last_backup.taken_at) : m.machines_backup_never()}</dd>
     {#if last_backup}
-      {@const { videos, bytes, destination } = last_backup}
+      {const { videos, bytes, destination } = $derived(last_backup)}
       <dd class="muted">{m.machines_backup_content({ count: videos, size: formatBytes(bytes), destination })}</dd>
     {/if}
   </div>

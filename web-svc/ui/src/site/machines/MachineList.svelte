@@ -38,7 +38,7 @@
 </script>
 
 {#snippet space(free_bytes: number, capacity_bytes: number)}
-  {@const share = capacity_bytes > 0 ? 1 - free_bytes / capacity_bytes : 0}
+  {const share = $derived(capacity_bytes > 0 ? 1 - free_bytes / capacity_bytes : 0)}
   <div class="space">
     <span class={['progress', { warning: share > FULL_SHARE }]} style:--value={share}></span>
     <span class="muted number">
@@ -58,9 +58,9 @@
   </div>
   <ul>
     {#each current.machines as machine (machine.nodes[0]?.id)}
-      {@const { name, capacity_bytes, free_bytes, switch_off } = machine}
-      {@const down = machine.nodes.some((node) => node.health === 'down')}
-      {@const answer = ANSWERS[switch_off.answer] ?? ANSWERS['check-first']}
+      {const { name, capacity_bytes, free_bytes, switch_off } = $derived(machine)}
+      {const down = $derived(machine.nodes.some((node) => node.health === 'down'))}
+      {const answer = $derived(ANSWERS[switch_off.answer] ?? ANSWERS['check-first'])}
       <li class="machine">
         <span class={['sign', { down }]}><Icon icon={down ? ServerOff : Server} /></span>
         <div class="name">

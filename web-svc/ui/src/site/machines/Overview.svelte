@@ -41,12 +41,12 @@
 {:else if health.refusal === 404}
   <EmptyState title={m.machines_title()} icon={Server}><p>{m.machines_too_old()}</p></EmptyState>
 {:else if health.current && !health.refusal}
-  {@const { summary, findings, survival, machines, bucket, rebalance, queue, speech, slides, certificate } = health.current}
-  {@const texts = describeFinding(summary)}
-  {@const isTrouble = summary.severity !== 'good'}
-  {@const isMoving = rebalance.phase !== 'stable'}
-  {@const isSingle = machines.length === 1 && machines[0]?.runs_website && machines[0].nodes.length === 1}
-  {@const others = findings.filter(({ code, text }) => text !== summary.text && !SHOWN_ELSEWHERE.includes(code))}
+  {const { summary, findings, survival, machines, bucket, rebalance, queue, speech, slides, certificate } = $derived(health.current)}
+  {const texts = $derived(describeFinding(summary))}
+  {const isTrouble = $derived(summary.severity !== 'good')}
+  {const isMoving = $derived(rebalance.phase !== 'stable')}
+  {const isSingle = $derived(machines.length === 1 && machines[0]?.runs_website && machines[0].nodes.length === 1)}
+  {const others = $derived(findings.filter(({ code, text }) => text !== summary.text && !SHOWN_ELSEWHERE.includes(code)))}
   <div class="page">
     {#if health.error}
       <div class="notice danger" role="alert">

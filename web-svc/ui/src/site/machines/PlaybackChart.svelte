@@ -96,7 +96,7 @@
         <rect class="chosen" x={index * width} {width} height="100" />
         {#each values as one, at (at)}
           <!-- A flat bar tells a good period from one without viewers. -->
-          {@const height = Number.isNaN(one) ? 0 : Math.max(1.5, (one / top) * 100)}
+          {const height = $derived(Number.isNaN(one) ? 0 : Math.max(1.5, (one / top) * 100))}
           <rect x={(at + (1 - BAR_WIDTH) / 2) * width} y={100 - height} width={width * BAR_WIDTH} {height} />
         {/each}
       </Plot>

@@ -39,7 +39,7 @@
   {#if attempt.error}
     <Notice error={attempt.error} />
   {:else if result?.problem}
-    {@const todo = PROBLEMS[result.problem]?.() ?? result.detail}
+    {const todo = $derived(PROBLEMS[result.problem]?.() ?? result.detail)}
     <Notice error={{ what: result.sent ? m.mail_test_sent() : m.mail_test_failed(), why: result.cause, todo, reference: null }} />
   {:else if result}
     <p class="notice" role="status">{m.mail_test_sent()}</p>

@@ -92,9 +92,9 @@
         <label class="check-row"><input class="check" type="checkbox" bind:checked={keepsLinks} />{m.people_keep_links()}</label>
       {/if}
       {#each links as { title, name, is_hand_in, keeper }, index (index)}
-        {@const kind = is_hand_in ? m.collections_hand_in_link() : m.people_guest_link()}
-        {@const loss = is_hand_in ? m.desk_gets_new_link() : m.people_link_ends()}
-        {@const fate = keepsLinks && keeper ? m.people_link_kept({ name: keeper }) : loss}
+        {const kind = $derived(is_hand_in ? m.collections_hand_in_link() : m.people_guest_link())}
+        {const loss = $derived(is_hand_in ? m.desk_gets_new_link() : m.people_link_ends())}
+        {const fate = $derived(keepsLinks && keeper ? m.people_link_kept({ name: keeper }) : loss)}
         <p>{[title, kind, name, fate].filter(Boolean).join(' · ')}</p>
       {/each}
     </div>

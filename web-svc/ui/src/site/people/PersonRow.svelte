@@ -60,7 +60,7 @@
   }
 </script>
 
-<tr data-person={person.name} class:disabled={person.disabled}>
+<tr data-person={person.name} class={{ disabled: person.disabled }}>
   <td class="pick">
     <label>
       <input class="check" type="checkbox" aria-label={m.studio_select_one({ name })} checked={isSelected} onclick={(event) => onToggle(event.shiftKey)} />

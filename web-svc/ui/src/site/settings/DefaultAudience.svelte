@@ -30,7 +30,7 @@
   <legend>{m.site_audience()}</legend>
   <div class="choices">
     {#each choices as choice (choice)}
-      {@const { icon, name, explanation } = choice ? AUDIENCES[choice] : UNSET}
+      {const { icon, name, explanation } = $derived(choice ? AUDIENCES[choice] : UNSET)}
       <label class="choice">
         <Icon {icon} />
         <span>

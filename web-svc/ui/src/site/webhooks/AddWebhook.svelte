@@ -3,6 +3,7 @@
   import { addWebhook } from '../../api/site/webhooks';
   import CopyField from '../../components/fields/CopyField.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
+  import ListCheckbox from '../../components/fields/ListCheckbox.svelte';
   import { Attempt } from '../../api/attempt.svelte';
   import { m } from '../../paraglide/messages';
   import { EVENT_TYPES } from './webhook-texts';
@@ -47,7 +48,9 @@
       <legend>{m.webhooks_events()}</legend>
       {#each Object.entries(EVENT_TYPES) as [type, name] (type)}
         <label class="check-row">
-          <input class="check" type="checkbox" value={type} bind:group={events} /><span>{name()} <code class="muted">{type}</code></span>
+          <ListCheckbox value={type} among={Object.keys(EVENT_TYPES)} bind:chosen={events} /><span>
+            {name()} <code class="muted">{type}</code>
+          </span>
         </label>
       {/each}
     </fieldset>

@@ -104,7 +104,7 @@
 </div>
 
 {#snippet about(choice: Visibility)}
-  {@const { icon, name, explanation } = describeChoice(choice, home)}
+  {const { icon, name, explanation } = $derived(describeChoice(choice, home))}
   <Icon {icon} />
   <span><strong>{name}</strong><span class="hint">{explanation}</span></span>
 {/snippet}

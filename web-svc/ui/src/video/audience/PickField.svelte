@@ -123,7 +123,7 @@
   onValueChange={(value) => void pick(found?.find((sharee) => keyOf(sharee) === value))}
 >
   <div class="field">
-    <label for={id} class:visually-hidden={!labelShown}>{label}</label>
+    <label for={id} class={{ 'visually-hidden': !labelShown }}>{label}</label>
     <div class="box" bind:this={box}>
       {@render children?.()}
       <Combobox.Input

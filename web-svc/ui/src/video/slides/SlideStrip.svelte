@@ -60,7 +60,7 @@
   {:else}
     <ol bind:this={list} onpointerenter={() => (isHovered = true)} onpointerleave={() => (isHovered = false)}>
       {#each slides as { start_ms, end_ms, text, picture }, i (i)}
-        {@const time = formatDuration(Math.floor(start_ms / 1000) * 1000)}
+        {const time = $derived(formatDuration(Math.floor(start_ms / 1000) * 1000))}
         <li>
           <button
             class="thumb"

@@ -100,7 +100,7 @@
   {/if}
   <ul class="grid" aria-busy={list.loading}>
     {#each videos as video (video.id)}
-      {@const checked = choice.ids.includes(video.id)}
+      {const checked = $derived(choice.ids.includes(video.id))}
       <li class="card">
         <label class="card-link">
           <Thumbnail {video} />

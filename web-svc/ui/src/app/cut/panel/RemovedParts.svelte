@@ -15,8 +15,8 @@
   <ol>
     <!-- With the index as the key, the focus passes to the next part when one is brought back. -->
     {#each editing.gaps as gap, i (i)}
-      {@const times = `${editing.frames.format(gap.start)} – ${editing.frames.format(gap.end)}`}
-      <li class:current={gap === current}>
+      {const times = $derived(`${editing.frames.format(gap.start)} – ${editing.frames.format(gap.end)}`)}
+      <li class={{ current: gap === current }}>
         <button class="link-button number" type="button" onclick={() => editing.show(gap.start)}>{times}</button>
         <button class="button quiet" type="button" aria-label="{m.cut_bring_back()}: {times}" onclick={() => editing.bringBack(gap)}>
           <Icon icon={RotateCcw} />{m.cut_bring_back()}

@@ -80,9 +80,9 @@
   <p>{m.cut_strike_hint()}</p>
   <ol bind:this={list}>
     {#each sentences as sentence, index (sentence)}
-      {@const fate = fateOf(sentence, draft.keep, frames)}
-      {@const tabindex = index === focused ? 0 : -1}
-      <li class:current={index === current} onfocusin={() => (focused = index)}>
+      {const fate = $derived(fateOf(sentence, draft.keep, frames))}
+      {const tabindex = $derived(index === focused ? 0 : -1)}
+      <li class={{ current: index === current }} onfocusin={() => (focused = index)}>
         <button
           class="time number"
           type="button"
@@ -102,7 +102,9 @@
         >
           <span lang={caption.language} dir="auto">
             {#each sentence.cues as cue, i (i)}
-              <span class:struck={fate === 'removed' || (fate === 'damaged' && isDropped(cue, draft.keep, frames))}>{`${cue.text} `}</span>
+              <span class={{ struck: fate === 'removed' || (fate === 'damaged' && isDropped(cue, draft.keep, frames)) }}>
+                {`${cue.text} `}
+              </span>
             {/each}
           </span>
           {#if fate === 'damaged'}<small>{m.cut_partly()}</small>{/if}

@@ -14,7 +14,7 @@
   }
 </script>
 
-<div class:whole={!view.canZoomOut} aria-hidden="true" onpointerdown={press}>
+<div class={{ whole: !view.canZoomOut }} aria-hidden="true" onpointerdown={press}>
   <svg viewBox="0 0 {frames.total} 1" preserveAspectRatio="none"><path d={kept} /></svg>
   <span class="window" style:left={percent(view.start + view.length / 2)} style:width={percent(view.length)}></span>
   <span class="needle" style:left={percent(preview.frame)}></span>

@@ -35,9 +35,9 @@
 {@render choice('microphone', m.record_microphone(), 'audioinput')}
 
 {#snippet choice(device: 'camera' | 'microphone', label: string, kind: MediaDeviceKind)}
-  {@const known = capture.known.filter((found) => found.kind === kind)}
-  {@const id = capture.ids[device]}
-  {@const value = id === NO_MICROPHONE || known.some(({ deviceId }) => deviceId === id) ? id : ''}
+  {const known = $derived(capture.known.filter((found) => found.kind === kind))}
+  {const id = $derived(capture.ids[device])}
+  {const value = $derived(id === NO_MICROPHONE || known.some(({ deviceId }) => deviceId === id) ? id : '')}
   <label class="field">
     {label}
     <select class="input" {disabled} {value} onchange={(event) => capture.chooseDevice(device, event.currentTarget.value)}>

@@ -28,8 +28,8 @@
 <div class="tab-head">{m.watch_chapter_count({ count: video.chapters.length })}</div>
 <ol class="tab-list">
   {#each video.chapters as chapter (chapter.start_ms)}
-    {@const start_s = chapter.start_ms / 1000}
-    {@const frame = storyboard?.frames.findLast((one) => one.start_s <= start_s + INTO_CHAPTER_S)}
+    {const start_s = $derived(chapter.start_ms / 1000)}
+    {const frame = $derived(storyboard?.frames.findLast((one) => one.start_s <= start_s + INTO_CHAPTER_S))}
     <li>
       <a
         class="video-line"

@@ -190,12 +190,12 @@
   onkeydown={(event) => (follows &&= !/^(Arrow|Page|Home|End)/.test(event.key))}
 >
   {#each lines as line, i (keys[i])}
-    {@const chapter = chapterBefore(i)}
+    {const chapter = $derived(chapterBefore(i))}
     {#if chapter}<h2>{chapter}</h2>{/if}
     <a
       href={watchPath(video.id, line.start_s)}
       aria-current={i === current && isSpoken ? 'true' : undefined}
-      class:found={matches[match] === i}
+      class={{ found: matches[match] === i }}
       onclick={(event) => (jumpTo(event, player, line.start_s, lineEnd_s(lines, i)), (follows = true))}
     >
       <span class="number">{formatDuration(Math.floor(line.start_s) * 1000)}</span>

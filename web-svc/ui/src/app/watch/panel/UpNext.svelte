@@ -90,7 +90,7 @@
   </div>
   <ul class="tab-list" data-list={others ? undefined : list?.path}>
     {#each others ?? videos as next (next.id)}
-      {@const person = originOf(next) || (session.open ? null : authorOf(next))}
+      {const person = $derived(originOf(next) || (session.open ? null : authorOf(next)))}
       <li data-video={next.id}>
         <a class="video-line" href={pathOf(next)}>
           <Thumbnail video={next} position_ms={next.position_ms} />

@@ -125,13 +125,13 @@
 {/if}
 <ol bind:this={list}>
   {#each linesOn(page) as line (line.key)}
-    <li data-key={line.key} aria-current={line.key === current || undefined} class:changed={editing.draft.edits.has(line.key)}>
+    <li data-key={line.key} aria-current={line.key === current || undefined} class={{ changed: editing.draft.edits.has(line.key) }}>
       <LineFields {editing} {line} {onPlay} />
     </li>
   {/each}
 </ol>
 {#if page < pageCount - 1}
-  {@const next = lines[(page + 1) * PAGE_LINES]}
+  {const next = $derived(lines[(page + 1) * PAGE_LINES])}
   <button class="button more number" type="button" onclick={() => void focusLine(next?.key)}>
     {m.edit_text_continue({ time: formatDuration(next?.start_ms) })}
   </button>

@@ -62,7 +62,7 @@
     onPick={(person) => (heir = person)}
   />
   {#if heir}
-    {@const person = heir}
+    {const person = $derived(heir)}
     {#if collection.lent_count}<div class="notice warning"><div>{m.loans_give_collection()}</div></div>{/if}
     <div class="form-buttons">
       <button class="button" type="button" onclick={() => (heir = null)}>{m.shell_cancel()}</button>

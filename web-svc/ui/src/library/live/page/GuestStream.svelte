@@ -30,7 +30,7 @@
 
 <LinkGate {guest}>
   {#if guest.content}
-    {@const { title, video } = guest.content}
+    {const { title, video } = $derived(guest.content)}
     <Room
       {title}
       {video}

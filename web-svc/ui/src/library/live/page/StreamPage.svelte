@@ -43,14 +43,14 @@
   <EmptyState title={m.live_gone()} icon={session.signedOut ? Lock : VideoOff}>
     <p>{session.signedOut ? m.live_gone_sign_in() : m.live_gone_hint()}</p>
     {#if session.signedOut}<a class="button primary" href={loginPath(navigation.path)}>{m.shell_sign_in()}</a>{/if}
-    <a class="button" class:primary={!session.signedOut} href="/">{m.shell_go_home()}</a>
+    <a class={['button', { primary: !session.signedOut }]} href="/">{m.shell_go_home()}</a>
   </EmptyState>
 {:else if waiting.error}
   <Notice error={waiting.error}>
     <TryAgain onLoad={() => void waiting.load()} />
   </Notice>
 {:else if waiting.content}
-  {@const { stream, video } = waiting.content}
+  {const { stream, video } = $derived(waiting.content)}
   <Room
     title={stream.title}
     {video}

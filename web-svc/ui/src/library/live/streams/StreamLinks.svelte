@@ -63,7 +63,7 @@
   {#if links.length > 0}
     <ul>
       {#each links as link (link.id)}
-        {@const name = link.name || m.sharing_link()}
+        {const name = $derived(link.name || m.sharing_link())}
         <li>
           <div>
             <strong>{name}</strong>

@@ -76,7 +76,7 @@
       <span role="status">
         {#if stream.is_live}<span class="badge live">{m.live_badge()}</span>{/if}
       </span>
-      <a class="button" class:primary={stream.is_live} href={livePath(id)}><Icon icon={Radio} />{m.live_open()}</a>
+      <a class={['button', { primary: stream.is_live }]} href={livePath(id)}><Icon icon={Radio} />{m.live_open()}</a>
     </div>
     <div class="parts">
       <div>

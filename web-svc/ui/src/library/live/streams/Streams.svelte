@@ -58,7 +58,7 @@
     <p class="muted prose">{m.live_streams_hint()}</p>
     <ul>
       {#each streams as stream (stream.id)}
-        {@const audience = AUDIENCES[stream.visibility]}
+        {const audience = $derived(AUDIENCES[stream.visibility])}
         <li>
           <div>
             <a class="title" href={streamPath(stream.id)}>{stream.title}</a>

@@ -97,7 +97,7 @@
   {#if isOn && videos && videos.length > VIDEOS_MAX}<p class="notice warning">{m.statistics_too_many({ count: VIDEOS_MAX })}</p>{/if}
   {#if isOn && videos?.length !== 0 && !collection.archived}<Remind {id} />{/if}
   {#if isOn && notBegun.length > 0}
-    {@const label = m.statistics_not_begun({ count: notBegun.length })}
+    {const label = $derived(m.statistics_not_begun({ count: notBegun.length }))}
     <h3>{label}</h3>
     <MissingPeople people={notBegun} {label} />
     <h3>{m.statistics_begun()}</h3>
@@ -120,8 +120,8 @@
                 {#if opened[person.name]}
                   <dl>
                     {#each videos ?? [] as video (video.id)}
-                      {@const watched = person.videos.find((one) => one.id === video.id)}
-                      {@const version = describeVersion(video, watched)}
+                      {const watched = $derived(person.videos.find((one) => one.id === video.id))}
+                      {const version = $derived(describeVersion(video, watched))}
                       <dt class="muted">{video.title || m.shell_untitled()}{version && ` · ${version}`}</dt>
                       <dd class="number">{formatShare((watched?.percent ?? 0) / 100)}</dd>
                     {/each}

@@ -65,7 +65,7 @@
 {:else if stage === 'joined'}
   <Entrance title={m.lti_joined()} hint={m.lti_joined_hint()} {picture} />
 {:else if launched && session.settled}
-  {@const { token, person, platform } = launched}
+  {const { token, person, platform } = $derived(launched)}
   <Entrance title={m.lti_join()} hint={m.lti_join_hint({ platform })} {picture}>
     <dl class="panel">
       <dt class="muted">{platform}</dt>

@@ -39,7 +39,7 @@
     <h2 id={titleId}>{m.lti_platforms()}</h2>
     <ul>
       {#each platforms as platform (platform.id)}
-        {@const isAsked = asked === platform.id}
+        {const isAsked = $derived(asked === platform.id)}
         <li>
           <div>
             <strong>{platform.name ?? m.lti_removed_platform()}</strong>

@@ -34,7 +34,7 @@
   {#if attempt.error}<Notice error={attempt.error} />{/if}
   <ul>
     {#each refusals as { at, reason, detail, platform_id, deployment_id, frame_origin } (`${at} ${platform_id} ${detail}`)}
-      {@const platform = platforms.find(({ id }) => id === platform_id)}
+      {const platform = $derived(platforms.find(({ id }) => id === platform_id))}
       <li>
         <p class="muted">
           <time datetime={at} title={formatMoment(at)}>{formatAgo(at)}</time>{platform ? ` · ${platform.name}` : ''}

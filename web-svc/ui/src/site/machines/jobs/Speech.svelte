@@ -23,7 +23,7 @@
   <div class="section-head"><h2 id={headingId}>{m.machines_speech()}</h2></div>
   <ul>
     {#each speech as { state, model, progress, detail }, i (i)}
-      {@const text = STATES[state]?.({ share: formatPercent(progress) }) ?? m.machines_unknown()}
+      {const text = $derived(STATES[state]?.({ share: formatPercent(progress) }) ?? m.machines_unknown())}
       <li data-speech={state}>
         <strong class="number">{text}</strong>
         <span class="muted">{m.machines_speech_model({ model })}</span>

@@ -64,7 +64,7 @@
     {/each}
     <ol>
       {#each timeline.steps as step, i (i)}
-        {@const bar = barOf(step, timeline)}
+        {const bar = $derived(barOf(step, timeline))}
         <li>
           <span>
             <strong>{stepName(step.kind)}</strong>

@@ -102,7 +102,7 @@
     <p class="muted hint">{m.people_activity_hint()}</p>
     <ul aria-busy={list?.loading}>
       {#each list?.items ?? [] as activity (activity.id)}
-        {@const who = activity.who === REMOVED_PERSON ? m.people_activity_removed_person() : activity.who}
+        {const who = $derived(activity.who === REMOVED_PERSON ? m.people_activity_removed_person() : activity.who)}
         <li>
           <Avatar name={who} />
           <div>
@@ -114,7 +114,7 @@
               {#if 'settings' in activity}
                 {activity.settings.map((name) => SETTINGS[name]?.() ?? name).join(' · ')}
               {:else}
-                {@const detail = detailOf(activity)}
+                {const detail = $derived(detailOf(activity))}
                 {#if activity.subject}<a href={subjectPath(activity)}>{activity.subject}</a>{detail && ' · '}{/if}{detail}
               {/if}
             </p>

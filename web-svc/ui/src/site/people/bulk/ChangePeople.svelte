@@ -3,6 +3,7 @@
   import { linksWarning, type Role, type User } from '../../../api/accounts/accounts';
   import { changeUsers } from '../../../api/accounts/people';
   import Notice from '../../../components/feedback/Notice.svelte';
+  import ListCheckbox from '../../../components/fields/ListCheckbox.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
   import { toaster } from '../../../utilities/toast.svelte';
   import { m } from '../../../paraglide/messages';
@@ -65,7 +66,7 @@
       <fieldset class="field">
         <legend>{m.people_leave_groups()}</legend>
         {#each present as group (group)}
-          <label class="check-row"><input class="check" type="checkbox" value={group} bind:group={left} />{group}</label>
+          <label class="check-row"><ListCheckbox value={group} among={present} bind:chosen={left} />{group}</label>
         {/each}
       </fieldset>
     {/if}

@@ -98,7 +98,7 @@
 <p class="muted">{m.people_groups_explained()}</p>
 <ul>
   {#each groups as entry (entry.name)}
-    {@const { name: group, members, from_provider, shares, leaders = [] } = entry}
+    {const { name: group, members, from_provider, shares, leaders = [] } = $derived(entry)}
     <li>
       {#if opened?.group === group && opened.action === 'lead'}
         <NameLeaders {group} leaders={leaders.map((leader) => leader.name)} onSave={showLeaders} onCancel={showLeaders} />

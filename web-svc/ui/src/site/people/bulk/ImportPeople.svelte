@@ -113,7 +113,7 @@
   {/if}
   <div class="form-buttons">
     {#if isImported}
-      {@const { links_csv } = result}
+      {const { links_csv } = $derived(result)}
       <button class="button" type="button" onclick={onDone}>{m.shell_done()}</button>
       {#if links_csv}
         <button class="button primary" type="button" onclick={() => download(links_csv)} {@attach (button) => button.focus()}>

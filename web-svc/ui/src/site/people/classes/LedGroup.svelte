@@ -77,7 +77,7 @@
   {#if attempt.error}<Notice error={attempt.error} />{/if}
   <ul>
     {#each invitations as invitation (invitation.id)}
-      {@const { uses, uses_max: count, expires_at } = invitation}
+      {const { uses, uses_max: count, expires_at } = $derived(invitation)}
       <li>
         <span class="avatar"><Icon icon={Mail} small /></span>
         <div>
@@ -90,7 +90,7 @@
       </li>
     {/each}
     {#each members ?? [] as member (member.id)}
-      {@const entries = memberEntries(member)}
+      {const entries = $derived(memberEntries(member))}
       <li>
         <Avatar name={member.display_name} />
         <div>
@@ -113,7 +113,7 @@
   {:else if task?.name === 'link'}
     <PasswordLink person={task.member} />
   {:else if task?.name === 'remove'}
-    {@const { member } = task}
+    {const { member } = $derived(task)}
     <p>{m.people_take_out_hint()}</p>
     <div class="form-buttons">
       <button class="button" type="button" data-focus onclick={() => (task = null)}>{m.shell_cancel()}</button>

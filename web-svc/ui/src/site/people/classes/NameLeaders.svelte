@@ -59,7 +59,7 @@
   {/if}
   <div>
     {#each shown as { id, name, display_name } (id)}
-      {@const checked = chosen.includes(name)}
+      {const checked = $derived(chosen.includes(name))}
       <label>
         <input class="check" type="checkbox" {checked} disabled={!checked && chosen.length >= LEADERS_MAX} onchange={() => toggle(name)} />
         <span>{display_name} <span class="muted">{name}</span></span>

@@ -73,7 +73,7 @@
     {/each}
   </ul>
   {#if requests && requests.length >= MANY}
-    {@const shown = requests}
+    {const shown = $derived(requests)}
     <div>
       <button class="button" type="button" disabled={attempt.busy} onclick={() => answer(() => declineAll(shown))}>
         {m.moderation_decline_all()}

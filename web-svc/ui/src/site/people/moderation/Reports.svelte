@@ -48,14 +48,14 @@
   {#if reports?.length === 0}<p class="muted">{m.moderation_no_reports()}</p>{/if}
   <ul>
     {#each reports ?? [] as report (report.id)}
-      {@const { video_id, video_title, comment_id, comment_text, comment_author, reporter, message } = report}
-      {@const isGone = video_title === null || (comment_id !== null && comment_text === null)}
+      {const { video_id, video_title, comment_id, comment_text, comment_author, reporter, message } = $derived(report)}
+      {const isGone = $derived(video_title === null || (comment_id !== null && comment_text === null))}
       <li class="panel">
         {#if isGone}
           <p>{m.moderation_gone()}</p>
         {:else if comment_id}
           <a href="{watchPath(video_id)}?comment={comment_id}">
-            {m.moderation_comment_on({ name: comment_author ?? '', title: video_title })}
+            {m.moderation_comment_on({ name: comment_author ?? '', title: video_title ?? '' })}
           </a>
           <blockquote dir="auto">{comment_text}</blockquote>
         {:else}

@@ -5,6 +5,7 @@
   import type { Group } from '../../../api/accounts/people';
   import type { YearEnd, YearPlan } from '../../../api/accounts/year-end';
   import { m } from '../../../paraglide/messages';
+  import ListCheckbox from '../../../components/fields/ListCheckbox.svelte';
 
   interface Props {
     overview: YearEnd;
@@ -26,6 +27,7 @@
   let erasesNames = $state(false);
   let trashes = $state(false);
 
+  const courseIds = courses.map(({ id }) => id);
   const isEmpty = $derived(archive.length === 0 && rows.every(({ fate }) => fate === 'stays'));
 
   function rowOf(group: Group): Group & { fate: Fate; to: string } {
@@ -123,13 +125,13 @@
       <h2>{m.year_courses()}</h2>
       <p class="muted">{m.year_courses_hint()}</p>
       <div class="chips">
-        <button class="chip" type="button" onclick={() => (archive = courses.map(({ id }) => id))}>{m.year_all()}</button>
+        <button class="chip" type="button" onclick={() => (archive = courseIds)}>{m.year_all()}</button>
         <button class="chip" type="button" onclick={() => (archive = [])}>{m.year_none()}</button>
       </div>
       <div>
         {#each courses as course (course.id)}
           <label class="check-row">
-            <input class="check" type="checkbox" value={course.id} bind:group={archive} />
+            <ListCheckbox value={course.id} among={courseIds} bind:chosen={archive} />
             <span>{course.title} <span class="muted">{course.groups.join(', ')}</span></span>
           </label>
         {/each}

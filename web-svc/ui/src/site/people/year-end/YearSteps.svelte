@@ -92,7 +92,7 @@
     </div>
   {:else if loaded}
     {#if checked}
-      {@const { plan } = checked}
+      {const { plan } = $derived(checked)}
       <PlanPreview {...checked} onBack={() => show(() => void (checked = null))} onRun={() => run(() => year.endYear(plan))} />
     {/if}
     <!-- The form keeps its choices behind the preview. -->

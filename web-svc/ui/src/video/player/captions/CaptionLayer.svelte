@@ -30,7 +30,7 @@
 
 <div class="captions" lang={shown[0]?.language} style:line-height={LINE_HEIGHT_EM} {...{ noautohide: '' }}>
   {#each WRITING_MODES as { vertical, mode } (mode)}
-    {@const rows = rowsOf(cues.filter((cue) => cue.vertical === vertical))}
+    {const rows = $derived(rowsOf(cues.filter((cue) => cue.vertical === vertical)))}
     {#if rows[0]}
       <div class="rows" style:writing-mode={mode}>
         <div style:flex-basis="calc({rows[0].offset})"></div>

@@ -92,7 +92,7 @@
 <div class="descriptions" aria-live="polite" {...{ noautohide: '' }}>
   {#if notice}<p class="note">{notice}</p>{/if}
   {#key text}
-    {#if text}<p class:visually-hidden={isSpoken} lang={language} dir="auto">{text}</p>{/if}
+    {#if text}<p class={{ 'visually-hidden': isSpoken }} lang={language} dir="auto">{text}</p>{/if}
   {/key}
 </div>
 
