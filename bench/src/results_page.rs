@@ -195,7 +195,7 @@ pub(crate) fn measured_commit() -> String {
     let git = |arguments: &[&str]| {
         let code = ["--", ":/", ":/!*.md", ":/!docs", ":/!bench/results.json"];
         let output = Command::new("git").args(arguments).args(code).output();
-        output.map(|output| String::from_utf8_lossy(&output.stdout).trim().to_owned()).unwrap_or_default()
+        output.map_or_default(|output| String::from_utf8_lossy(&output.stdout).trim().to_owned())
     };
     let commit = git(&["log", "-1", "--format=%h"]);
     let is_clean = !commit.is_empty() && git(&["status", "--porcelain", "--untracked-files=no"]).is_empty();

@@ -114,7 +114,7 @@ fn render(report: &Report, destination: &Destination) -> String {
         let advice = "`web-svc recover` makes a private video of the intact beginning of each damaged original.";
         lines.push(advice.to_owned());
     }
-    let key = destination.key.as_ref().map(|key| format!(" --key-file {}", key.file.display())).unwrap_or_default();
+    let key = destination.key.as_ref().map_or_default(|key| format!(" --key-file {}", key.file.display()));
     lines
         .push(format!("To continue these backups, run `tritonctl backup create {destination}{key} --take-over` once."));
     lines.join("\n")

@@ -53,7 +53,7 @@ impl Summary {
 
     /// The time in the zone of this machine.
     pub(super) fn local_time(&self) -> String {
-        self.taken_at.to_zoned(TimeZone::system()).strftime("%Y-%m-%d %H:%M %Z").to_string()
+        self.taken_at.to_zoned_datetime(TimeZone::system()).strftime("%Y-%m-%d %H:%M %Z").to_string()
     }
 }
 

@@ -60,10 +60,7 @@ fn on_nodes(cluster: &Cluster) -> String {
         ("Used", format!("{}, with all copies", bytes(cluster.used_bytes))),
         (
             "Room for",
-            cluster
-                .room_bytes
-                .map(|room| format!("{} more, if the nodes share no disk", bytes(room)))
-                .unwrap_or_default(),
+            cluster.room_bytes.map_or_default(|room| format!("{} more, if the nodes share no disk", bytes(room))),
         ),
         ("Replacements", cluster.replacements.join("; ")),
         ("Leader", cluster.leader.clone().unwrap_or_else(|| "none".to_owned())),

@@ -161,7 +161,7 @@ fn render(threads: &[Comment]) -> String {
             (comment.hidden, "hidden"),
         ];
         let state: Vec<&str> = marks.into_iter().filter_map(|(is_set, name)| is_set.then_some(name)).collect();
-        let at = comment.at_ms.map(clock).unwrap_or_default();
+        let at = comment.at_ms.map_or_default(clock);
         table::add(
             &mut rows,
             [comment.id.to_string(), at, comment.author.clone(), state.join(", "), one_line(comment)],

@@ -76,12 +76,12 @@ fn render(health: &Health) -> String {
     );
     let certificate = health.certificate.as_ref();
     let figures = fields(&[
-        ("Storage", health.bucket.as_ref().map(|bucket| bucket.address.clone()).unwrap_or_default()),
+        ("Storage", health.bucket.as_ref().map_or_default(|bucket| bucket.address.clone())),
         ("Space", health.bucket.as_ref().map_or_else(|| space(&health.space), bucket_usage)),
         ("Queue", queue(&health.queue)),
         ("Encoding", if health.queue.encodes_when_watched { WHEN_WATCHED } else { ALWAYS }.to_owned()),
-        ("Slides", health.slides.map(slides).unwrap_or_default()),
-        ("Certificate", certificate.map(certificate_end).unwrap_or_default()),
+        ("Slides", health.slides.map_or_default(slides)),
+        ("Certificate", certificate.map_or_default(certificate_end)),
         ("Authority", certificate.and_then(|own| own.authority_fingerprint.clone()).unwrap_or_default()),
         ("Last backup", backup),
         ("Proxy, cache", "`tritonctl doctor --public` tries them".to_owned()),
@@ -106,7 +106,7 @@ fn finding(finding: &Finding) -> String {
 
 fn space(space: &VideoSpace) -> String {
     let free = space.free_bytes.map_or_else(|| "an unknown amount".to_owned(), bytes);
-    let end = space.days_left.map(|days| format!(", for about {days} days")).unwrap_or_default();
+    let end = space.days_left.map_or_default(|days| format!(", for about {days} days"));
     format!("{} used, {free} free{end}", bytes(space.used_bytes))
 }
 

@@ -113,7 +113,7 @@ pub(crate) async fn run(session: &Session, command: GroupCommand) -> Result<(), 
 /// The groups that the caller leads. Administrators get none, because they use the requests for all people.
 async fn led_groups(session: &Session) -> Result<Vec<String>, Failure> {
     let caller = session.client.session().await?.user;
-    Ok(caller.filter(|caller| caller.role != Role::Admin).map(|caller| caller.leads).unwrap_or_default())
+    Ok(caller.filter(|caller| caller.role != Role::Admin).map_or_default(|caller| caller.leads))
 }
 
 /// Finds a person in the groups that the caller leads. The search gives leaders only its first matches.
@@ -155,7 +155,7 @@ fn render(page: &Page<Group>) -> String {
     let mut rows = table::with_headings(&["~GROUP", ">MEMBERS", "FROM", ">UNUSED SHARES", "LEADERS"]);
     for Group { name, members, from_provider, shares, leaders } in &page.items {
         let origin = if *from_provider { "identity provider" } else { "" };
-        let shares = shares.as_ref().map(|shares| shares.count.to_string()).unwrap_or_default();
+        let shares = shares.as_ref().map_or_default(|shares| shares.count.to_string());
         let leaders: Vec<&str> = leaders.iter().map(|leader| leader.name.as_str()).collect();
         table::add(&mut rows, [name.clone(), members.to_string(), origin.to_owned(), shares, leaders.join(", ")]);
     }

@@ -130,7 +130,7 @@ pub(crate) async fn run(session: &Session, command: NodeCommand) -> Result<(), F
             if dry_run {
                 let plan = session.client.plan_remove_node(id, force).await?;
                 show_plan(session, &plan)?;
-                let losses = LossQuery { give_up: Some(id).filter(|_| force), ..LossQuery::default() };
+                let losses = LossQuery { give_up: force.then_some(id), ..LossQuery::default() };
                 return show_losses(session, &plan, losses).await;
             }
             remove(session, id, force, apply).await
@@ -274,7 +274,7 @@ pub(crate) fn render_nodes(nodes: &[Node]) -> String {
                 node.partitions.to_string(),
                 node.blobs.to_string(),
                 bytes(node.used_bytes),
-                node.free_bytes.map(bytes).unwrap_or_default(),
+                node.free_bytes.map_or_default(bytes),
                 bytes(node.capacity_bytes),
                 node.quarantined.to_string(),
                 scrub(node),

@@ -19,7 +19,7 @@ fn render(notices: &Notices) -> String {
     let mut rows = table::with_headings(&["TIME", "STATE", "~NOTICE", "DEADLINE", "PAGE"]);
     for notice in &notices.items {
         let state = if notice.unread { "new" } else { "read" }.to_owned();
-        let deadline = notice.deadline.map(quantities::utc).unwrap_or_default();
+        let deadline = notice.deadline.map_or_default(quantities::utc);
         table::add(&mut rows, [quantities::utc(notice.at), state, notice.text.clone(), deadline, notice.path.clone()]);
     }
     table::render(&rows, "No notices.")

@@ -181,7 +181,7 @@ fn render_tool(tool: &LtiTool) -> String {
 fn render_refusals(page: &Page<LtiRefusal>) -> String {
     let mut rows = table::with_headings(&["TIME", "PLATFORM", "REASON", "~DETAIL"]);
     for refusal in &page.items {
-        let platform = refusal.platform_id.map(|id| id.to_string()).unwrap_or_default();
+        let platform = refusal.platform_id.map_or_default(|id| id.to_string());
         table::add(&mut rows, [quantities::utc(refusal.at), platform, refusal.reason.clone(), refusal.detail.clone()]);
     }
     table::render(&rows, "No refusals.")

@@ -49,6 +49,6 @@ pub(crate) async fn run(session: &Session, PosterCommand { id, choice }: PosterC
     };
     session.output.show(&video, |video| {
         let poster = video.playback.as_ref().and_then(|playback| playback.poster.as_deref());
-        poster.map(|path| session.link(path)).unwrap_or_default()
+        poster.map_or_default(|path| session.link(path))
     })
 }

@@ -198,7 +198,7 @@ fn planned_nodes(nodes: &[PlannedNode]) -> String {
                 percent(|disk| disk.before_bytes),
                 percent(|disk| disk.peak_bytes),
                 percent(|disk| disk.after_bytes),
-                node.url.as_ref().map(ToString::to_string).unwrap_or_default(),
+                node.url.as_ref().map_or_default(ToString::to_string),
             ],
         );
     }
@@ -258,7 +258,7 @@ fn render_state(state: &Rebalance) -> String {
         ("Progress", progress),
         ("Full nodes", state.full_nodes.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")),
         ("Reason", state.reason.clone().unwrap_or_default()),
-        ("Last rebalance", state.last.as_ref().map(finished).unwrap_or_default()),
+        ("Last rebalance", state.last.as_ref().map_or_default(finished)),
         ("Staged", state.staged.join("; ")),
         ("Errors", state.errors.join("; ")),
     ])

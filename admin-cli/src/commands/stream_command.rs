@@ -282,5 +282,5 @@ fn utc(time: Timestamp) -> String {
 }
 
 fn text(value: Option<impl ToString>) -> String {
-    value.map(|value| value.to_string()).unwrap_or_default()
+    value.map_or_default(|value| value.to_string())
 }

@@ -28,9 +28,9 @@ fn render(timeline: &WorkTimeline) -> String {
         ("Title", timeline.title.clone()),
         ("State", enum_name(&timeline.state)),
         ("Reason", timeline.reason.clone().unwrap_or_default()),
-        ("Began", began_at.map(utc).unwrap_or_default()),
-        ("Total", timeline.total_ms.map(duration).unwrap_or_default()),
-        ("Waited", timeline.waited_ms.map(duration).unwrap_or_default()),
+        ("Began", began_at.map_or_default(utc)),
+        ("Total", timeline.total_ms.map_or_default(duration)),
+        ("Waited", timeline.waited_ms.map_or_default(duration)),
         ("Trace", timeline.trace_id.clone().unwrap_or_default()),
     ]);
     let mut rows = table::with_headings(&["STEP", ">JOBS", "STATE", "~MACHINE", ">WAITED", ">TOOK", ""]);

@@ -104,7 +104,7 @@ fn render(import: &PeopleImport) -> String {
             (false, true) => "exists".to_owned(),
             (false, false) => format!("joins {}", added_groups.join(", ")),
         };
-        let link = link.map(|link| link.url).unwrap_or_default();
+        let link = link.map_or_default(|link| link.url);
         table::add(
             &mut rows,
             [row.to_string(), name, display_name, enum_name(&role), groups.join(", "), account, link],

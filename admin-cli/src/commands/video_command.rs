@@ -353,7 +353,7 @@ type Column = (&'static str, fn(&Video) -> String);
 
 /// Columns that only appear if a video has a value for them.
 const OPTIONAL_COLUMNS: [Column; 4] = [
-    ("RECORDED", |video| video.recorded_at.map(|time| time.strftime("%F").to_string()).unwrap_or_default()),
+    ("RECORDED", |video| video.recorded_at.map_or_default(|time| time.strftime("%F").to_string())),
     ("~COLLECTION", |video| video.home.as_ref().and_then(|home| home.title.clone()).unwrap_or_default()),
     ("~TAGS", |video| video.tags.join(", ")),
     ("~AUDIENCE", |video| who_can_watch(video.audience.as_ref())),
@@ -370,7 +370,7 @@ pub(crate) fn render_list(videos: &[Video]) -> String {
             video.id.to_string(),
             video.title.clone(),
             state(video),
-            video.duration_ms.map(clock).unwrap_or_default(),
+            video.duration_ms.map_or_default(clock),
             bytes(video.original_bytes),
             best_quality(video),
             video.created_at.strftime("%F %R").to_string(),
@@ -384,18 +384,18 @@ pub(crate) fn render_list(videos: &[Video]) -> String {
 pub(crate) fn hand_in(video: &Video) -> String {
     let Some(hand_in) = &video.hand_in else { return String::new() };
     let sender = hand_in.from.as_deref().unwrap_or("somebody");
-    let assignment = hand_in.assignment.as_ref().map(|name| format!(" for {name}")).unwrap_or_default();
+    let assignment = hand_in.assignment.as_ref().map_or_default(|name| format!(" for {name}"));
     format!("by {sender}{assignment}, {}", if hand_in.released { "released" } else { "not released" })
 }
 
 fn home(video: &Video) -> String {
     let title = video.home.as_ref().and_then(|home| home.title.as_ref());
-    title.zip(video.collection).map(|(title, id)| format!("{title} ({id})")).unwrap_or_default()
+    title.zip(video.collection).map_or_default(|(title, id)| format!("{title} ({id})"))
 }
 
 fn loan(Loan { collection, title, lent_by, available_from, allow_download }: &Loan) -> String {
-    let lender = lent_by.as_ref().map(|name| format!(" by {name}")).unwrap_or_default();
-    let start = available_from.map(|time| format!(", from {}", quantities::utc(time))).unwrap_or_default();
+    let lender = lent_by.as_ref().map_or_default(|name| format!(" by {name}"));
+    let start = available_from.map_or_default(|time| format!(", from {}", quantities::utc(time)));
     let download = if *allow_download { ", with downloads" } else { "" };
     format!("{title} ({collection}){lender}{start}{download}")
 }
@@ -409,7 +409,7 @@ pub(crate) fn state(video: &Video) -> String {
 pub(crate) fn render(session: &Session, video: &Video) -> String {
     let size = video.width.zip(video.height).map(|(width, height)| format!("{width}x{height}"));
     let playback = |path: fn(&triton_api::rest::video::Playback) -> &str| {
-        video.playback.as_ref().map(|playback| session.link(path(playback))).unwrap_or_default()
+        video.playback.as_ref().map_or_default(|playback| session.link(path(playback)))
     };
     let renditions: Vec<String> = video
         .renditions
@@ -425,7 +425,7 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
     });
     // Only the original has the location.
     let notices = video.notices.iter().filter(|notice| video.allow_download || notice.kind != kind::LOCATION);
-    let time = |time: Option<Timestamp>| time.map(quantities::utc).unwrap_or_default();
+    let time = |time: Option<Timestamp>| time.map_or_default(quantities::utc);
     // Viewers only learn of the loan through which they watch.
     let loans = if video.loans.is_empty() { video.loan.as_slice() } else { &video.loans };
     fields(&[
@@ -434,14 +434,14 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         ("Description", video.description.lines().collect::<Vec<_>>().join(" / ")),
         ("State", state(video)),
         ("Reason", video.reason.clone().unwrap_or_default()),
-        ("Length", video.duration_ms.map(clock).unwrap_or_default()),
-        ("Kept parts", video.cuts.as_ref().map(cut_command::describe).unwrap_or_default()),
+        ("Length", video.duration_ms.map_or_default(clock)),
+        ("Kept parts", video.cuts.as_ref().map_or_default(cut_command::describe)),
         ("Resolution", size.unwrap_or_default()),
         ("Original", bytes(video.original_bytes)),
         ("New file", video.files.as_ref().and_then(|files| files.replacement.clone()).unwrap_or_default()),
         ("Qualities", renditions.join(", ")),
         ("Others", missing.unwrap_or_default().to_owned()),
-        ("Transcript", video.transcription.as_ref().map(transcribe_command::describe).unwrap_or_default()),
+        ("Transcript", video.transcription.as_ref().map_or_default(transcribe_command::describe)),
         ("Audience", who_can_watch(video.audience.as_ref())),
         ("Visibility", enum_name(&video.visibility)),
         ("Shared with", names(video.shared_with.as_ref())),
@@ -453,7 +453,7 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         ("Tags", video.tags.join(", ")),
         ("Comments", if video.allow_comments { "on".to_owned() } else { String::new() }),
         ("Downloads", if video.allow_download { String::new() } else { "off".to_owned() }),
-        ("Ready in", video.ready_in_minutes.map(|minutes| format!("about {minutes} min")).unwrap_or_default()),
+        ("Ready in", video.ready_in_minutes.map_or_default(|minutes| format!("about {minutes} min"))),
         ("Notices", notices.map(|notice| notice.message.as_str()).collect::<Vec<_>>().join(" ")),
         ("Owner", video.owner.clone().unwrap_or_default()),
         ("Recorded", time(video.recorded_at)),
@@ -467,5 +467,5 @@ fn best_quality(video: &Video) -> String {
     if video.missing_qualities.is_some_and(|missing| missing.on_request) {
         return "on request".to_owned();
     }
-    video.renditions.first().map(|rendition| rendition.name.clone()).unwrap_or_default()
+    video.renditions.first().map_or_default(|rendition| rendition.name.clone())
 }

@@ -70,7 +70,7 @@ pub(crate) async fn run(session: &Session, command: WebhookCommand) -> Result<()
 fn render_list(page: &Page<Webhook>) -> String {
     let mut rows = table::with_headings(&["ID", "~URL", "STATE", "WAITING", "~LAST DELIVERY"]);
     for webhook in &page.items {
-        let last = webhook.deliveries.first().map(result).unwrap_or_default();
+        let last = webhook.deliveries.first().map_or_default(result);
         let waiting = webhook.waiting.to_string();
         table::add(&mut rows, [webhook.id.to_string(), webhook.url.clone(), state(webhook), waiting, last]);
     }

@@ -129,7 +129,7 @@ impl Report {
                 video.id.map_or_else(|| "new".to_owned(), |id| id.to_string()),
                 video.title.clone(),
                 enum_name(&video.visibility),
-                video.recorded_at.map(|time| time.strftime("%F").to_string()).unwrap_or_default(),
+                video.recorded_at.map_or_default(|time| time.strftime("%F").to_string()),
                 bytes(video.len_bytes),
                 captions.join(" "),
                 video.audience_text(),

@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use anyhow::ensure;
-use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 use reqwest::Client;
 use triton_api::{Page, rest::viewing::FoundVideo};
 use triton_testkit::WebService;

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use rand::{Rng as _, SeedableRng as _, rngs::StdRng, seq::SliceRandom as _};
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng, seq::SliceRandom as _};
 
 use super::speech::{lines_of, random_rank};
 

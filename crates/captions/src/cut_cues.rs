@@ -35,7 +35,7 @@ pub fn uncut_captions(cut: &str, earlier: Option<&str>, timeline: Timeline<'_>, 
         return Some(cut.to_owned());
     }
     let Captions { head, cues: written, tail } = parse(cut)?;
-    let mut cues = earlier.and_then(parse).map(|earlier| earlier.cues).unwrap_or_default();
+    let mut cues = earlier.and_then(parse).map_or_default(|earlier| earlier.cues);
     cues.retain(|cue| !remains(cue, timeline, original_ms));
     for cue in &written {
         // A cue across a cut is repeated on each side, because the next cuts would drop one that spans removed time.

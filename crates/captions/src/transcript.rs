@@ -11,7 +11,7 @@ const PARAGRAPH_BYTES: usize = 500;
 
 /// Converts a stored `WebVTT` file to `SubRip`, without markup.
 pub fn to_subrip(webvtt: &str) -> String {
-    let cues = formats::parse(webvtt, &mut Warnings::default()).map(|captions| captions.cues).unwrap_or_default();
+    let cues = formats::parse(webvtt, &mut Warnings::default()).map_or_default(|captions| captions.cues);
     let (mut file, mut speaker) = (String::new(), String::new());
     let texts =
         cues.iter().map(|cue| (cue, markup::without_empty_lines(markup::plain(&cue.payload, &mut speaker).trim())));

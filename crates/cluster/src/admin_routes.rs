@@ -293,7 +293,7 @@ async fn apply_rebalance(
     Query(DryRun { dry_run }): Query<DryRun>,
     request: Option<Json<ApplyRequest>>,
 ) -> Result<(StatusCode, Json<Applied>), ApiError> {
-    let request = request.map(|Json(request)| request).unwrap_or_default();
+    let request = request.map_or_default(|Json(request)| request);
     if dry_run {
         let plan = cluster.plan_apply(request).await?;
         return Ok((StatusCode::OK, Json(Applied::Plan(Box::new(plan)))));

@@ -41,7 +41,7 @@ pub(super) struct State {
 impl State {
     /// The staged changes; empty if there is no record.
     pub(super) fn staged(&self) -> StagedLayout {
-        self.staged.as_ref().map(|stored| stored.value.clone()).unwrap_or_default()
+        self.staged.as_ref().map_or_default(|stored| stored.value.clone())
     }
 
     /// The running migration.

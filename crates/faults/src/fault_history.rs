@@ -27,14 +27,14 @@ impl FaultHistory {
 
     fn change(&self, change: impl FnOnce(&mut Vec<Fault>)) {
         let mut history = lock(&self.0);
-        let mut faults = history.last().map(|(_, faults)| faults.clone()).unwrap_or_default();
+        let mut faults = history.last().map_or_default(|(_, faults)| faults.clone());
         change(&mut faults);
         history.push((Instant::now(), faults));
     }
 
     /// The current faults.
     fn current(&self) -> Vec<Fault> {
-        lock(&self.0).last().map(|(_, faults)| faults.clone()).unwrap_or_default()
+        lock(&self.0).last().map_or_default(|(_, faults)| faults.clone())
     }
 
     /// The descriptions of the current faults.

@@ -100,7 +100,7 @@ impl Assignment {
             spread,
             has_closed_members: false,
             current_members: (0..partitions)
-                .map(|partition| current_replicas.get(partition).map(to_members).unwrap_or_default())
+                .map(|partition| current_replicas.get(partition).map_or_default(to_members))
                 .collect(),
         }
     }

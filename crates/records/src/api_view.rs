@@ -40,7 +40,7 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         duration_ms: published.map(|p| p.duration_ms),
         width: published.map(|p| p.width),
         height: published.map(|p| p.height),
-        renditions: published.map(|p| p.renditions.clone()).unwrap_or_default(),
+        renditions: published.map_or_default(|p| p.renditions.clone()),
         playback: published.map(|p| Playback {
             generation: Some(p.generation),
             dash: at(route::DASH),

@@ -320,13 +320,13 @@ impl RecordKey {
 
     /// The same for the file of a row. Administrators share their imports, and have no `importer`.
     pub fn imported_file(importer: Option<UserId>, fingerprint: BlobHash) -> Self {
-        let importer = importer.map(|id| id.to_string()).unwrap_or_default();
+        let importer = importer.map_or_default(|id| id.to_string());
         Self(format!("link/imported-file/{}", digest(&[&importer, &fingerprint.to_string()])))
     }
 
     /// Finds the collection that a table means by this title, also after it was renamed.
     pub fn imported_collection(owner: Option<UserId>, folded_title: &str) -> Self {
-        let owner = owner.map(|id| id.to_string()).unwrap_or_default();
+        let owner = owner.map_or_default(|id| id.to_string());
         Self(format!("link/imported-collection/{}", digest(&[&owner, folded_title])))
     }
 

@@ -52,7 +52,7 @@ pub struct ReportRecord {
 
 impl ReportRecord {
     pub fn key(&self) -> RecordKey {
-        let comment = self.comment_id.map(|id| format!("/{id}")).unwrap_or_default();
+        let comment = self.comment_id.map_or_default(|id| format!("/{id}"));
         RecordKey::from_stored(format!("report/{}/{}{comment}", self.reporter, self.video_id))
     }
 }

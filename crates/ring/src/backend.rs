@@ -208,12 +208,12 @@ impl Ring {
 
     /// The state of each node of the layout, as this process sees it. S3 has no nodes.
     pub fn health(&self) -> Vec<PeerHealth> {
-        self.nodes().map(|nodes| nodes.view().health()).unwrap_or_default()
+        self.nodes().map_or_default(|nodes| nodes.view().health())
     }
 
     /// Events on the nodes since the start of this process.
     pub fn counters(&self) -> RingCounters {
-        self.nodes().map(NodeRing::counters).unwrap_or_default()
+        self.nodes().map_or_default(NodeRing::counters)
     }
 
     /// The partitions that lack a copy, or have one on a fallback replica, as far as this process knows.
@@ -221,7 +221,7 @@ impl Ring {
     /// They are remembered until [`Self::remove_repaired`]. [`RingLimits::degraded_file`] keeps them over a crash.
     /// Digest comparison finds the copies that were on their way at that moment.
     pub fn degraded(&self) -> DegradedSnapshot {
-        self.nodes().map(|nodes| nodes.shared.degraded.snapshot()).unwrap_or_default()
+        self.nodes().map_or_default(|nodes| nodes.shared.degraded.snapshot())
     }
 
     /// Forgets the partitions in `complete`: a caller checked their nodes after [`Self::degraded`] returned `seen` and

@@ -187,11 +187,7 @@ impl DegradedSet {
 
     /// Fallback replicas that may have a blob of the partition.
     pub(super) fn fallback_replicas(&self, partition: PartitionId) -> BTreeSet<NodeId> {
-        self.lock()
-            .partitions
-            .get(&partition)
-            .map(|(degraded, _)| degraded.fallback_replicas.clone())
-            .unwrap_or_default()
+        self.lock().partitions.get(&partition).map_or_default(|(degraded, _)| degraded.fallback_replicas.clone())
     }
 
     /// Returns when a partition is reported after `seen`.

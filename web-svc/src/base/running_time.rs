@@ -45,7 +45,7 @@ impl RunningTimeCounter {
         let stored_revision = stored.as_ref().map(|stored| stored.revision);
         if stored_revision != count.revision {
             // Another leader has counted meanwhile, or the records were restored.
-            let time = stored.map(|stored| stored.value).unwrap_or_default();
+            let time = stored.map_or_default(|stored| stored.value);
             *count = Count { time, counted_at: now, revision: stored_revision, saved_at: now };
         }
         let elapsed = SignedDuration::try_from(now.duration_since(count.counted_at)).unwrap_or_default();

@@ -68,7 +68,7 @@ impl Metadata {
 
     /// Cancelling this token lets another process lead.
     pub(crate) fn resignation(&self) -> CancellationToken {
-        self.etcd.as_ref().map(Etcd::resignation).unwrap_or_default()
+        self.etcd.as_ref().map_or_default(Etcd::resignation)
     }
 
     /// Leaves the cluster and closes the store.

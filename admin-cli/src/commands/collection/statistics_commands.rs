@@ -119,7 +119,7 @@ fn attendees(list: &AttendancePage) -> String {
             videos.len().to_string(),
             finished.to_string(),
             last_date.to_string(),
-            finished_at.map(|time| time.strftime("%F %R UTC").to_string()).unwrap_or_default(),
+            finished_at.map_or_default(|time| time.strftime("%F %R UTC").to_string()),
         ];
         table::add(&mut rows, cells);
     }

@@ -52,7 +52,7 @@ pub(in crate::import) fn apply(
 /// The time for a number of seconds since 1970. It is empty for other values.
 pub(super) fn text_of_seconds(value: &Value) -> String {
     let second = text_of(value).split('.').next().and_then(|whole| whole.parse().ok());
-    second.and_then(|second| Timestamp::from_second(second).ok()).map(|time| time.to_string()).unwrap_or_default()
+    second.and_then(|second| Timestamp::from_second(second).ok()).map_or_default(|time| time.to_string())
 }
 
 /// Reads an ISO 8601 time or date. Times without a zone are local times of this computer.

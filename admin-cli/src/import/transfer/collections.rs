@@ -127,7 +127,7 @@ impl Transfer<'_> {
             };
             id = Some(collection);
             self.move_in(collection, &moved).await?;
-            let members = target.map(|target| target.members).unwrap_or_default();
+            let members = target.map_or_default(|target| target.members);
             for places in places(entries, &due, &members) {
                 self.patiently(async || self.session.client.place(collection, &places).await).await?;
                 self.history.add_places(&playlist.key, collection, &places.ids)?;

@@ -57,7 +57,7 @@ pub(super) struct History {
 impl History {
     /// Each person has one history per server. An import also works without it.
     pub(super) fn open(session: &Session, user: Option<&User>, is_read_only: bool) -> Self {
-        let owner = format!("{} {}", session.server(), user.map(|user| user.id.to_string()).unwrap_or_default());
+        let owner = format!("{} {}", session.server(), user.map_or_default(|user| user.id.to_string()));
         Self::load(&BlobHash::of(owner.as_bytes()).to_string(), is_read_only).unwrap_or_else(|error| {
             if !is_read_only {
                 session.output.note(&format!("Cannot keep a history of this import: {error}. Set XDG_STATE_HOME."));

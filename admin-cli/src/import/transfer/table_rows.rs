@@ -266,7 +266,7 @@ impl<'a> TableRun<'a> {
         if is_wider(row, answer) {
             let reason = "Its video is already there, and keeps a wider visibility than its row has. \
                           `tritonctl video edit ID --visibility private --no-collection` hides it.";
-            let id = answer.video_id.map(|id| id.to_string()).unwrap_or_default();
+            let id = answer.video_id.map_or_default(|id| id.to_string());
             self.remarks().note(format!("{file}: {id}"), reason);
         }
         if answer.is_edited {

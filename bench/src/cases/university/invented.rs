@@ -1,7 +1,7 @@
 //! Invents the records of lectures in 1080p, and of people who watch them.
 
 use jiff::{SignedDuration, Timestamp};
-use rand::{Rng as _, rngs::StdRng, seq::IndexedRandom as _};
+use rand::{RngExt as _, rngs::StdRng, seq::IndexedRandom as _};
 use serde_json::{Value, json};
 use triton_api::{BlobHash, Generation, UserId, VideoId};
 use triton_media::{Grid, Plan};
@@ -98,7 +98,7 @@ pub(super) fn person(id: UserId, number: u32, videos: &[VideoId], random: &mut S
     let mut change = Change::new().put(RecordKey::user(id), Expect::Absent, &user)?;
     change = change.put(RecordKey::user_name(&digest), Expect::Absent, &json!({"v": 1, "user_id": id}))?;
     change = change.put(RecordKey::session(id, &digest), Expect::Absent, &session)?;
-    let watched: Vec<VideoId> = videos.choose_multiple(random, POSITIONS).copied().collect();
+    let watched: Vec<VideoId> = videos.sample(random, POSITIONS).copied().collect();
     let mut position = |hours_ago: i64| {
         let watched_at = now - SignedDuration::from_hours(hours_ago);
         PositionRecord { v: 1, position_ms: random.random_range(0..600_000), watched_at }

@@ -52,7 +52,7 @@ impl FromRequestParts<Accounts> for GroupAuthority {
             Some(id) => accounts.user(id).await?,
             None => None,
         };
-        let appointments = user.map(|user| user.appointments().to_vec()).unwrap_or_default();
+        let appointments = user.map_or_default(|user| user.appointments().to_vec());
         if appointments.is_empty() {
             return Err(identity.refusal("Only administrators and the leaders of a group may do this."));
         }

@@ -74,7 +74,7 @@ impl Accounts {
 
 fn replace(record: &mut Value, extract: &Extract, from: &str, to: &str) {
     let parts = match extract.each_of {
-        Some(list) => at(record, list).and_then(Value::as_array_mut).map(Vec::as_mut_slice).unwrap_or_default(),
+        Some(list) => at(record, list).and_then(Value::as_array_mut).map_or_default(Vec::as_mut_slice),
         None => std::slice::from_mut(record),
     };
     for field in parts.iter_mut().filter_map(|part| at(part, extract.person?)) {

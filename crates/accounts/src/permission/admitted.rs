@@ -89,8 +89,8 @@ fn of_video<'a>(video: &'a VideoRecord, within: Within<'a>, now: Timestamp) -> A
     Admitted {
         visibility,
         own: shares.own(Via::Own),
-        home: via_home.map(|via| shares.beyond(via, own)).unwrap_or_default(),
-        editors: via_home.filter(|_| names_editors).map(|via| shares.editors(via)).unwrap_or_default(),
+        home: via_home.map_or_default(|via| shares.beyond(via, own)),
+        editors: via_home.filter(|_| names_editors).map_or_default(|via| shares.editors(via)),
         lent,
         withheld,
         sender: shares.sender(),

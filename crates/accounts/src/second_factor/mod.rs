@@ -55,7 +55,7 @@ impl Accounts {
 
     async fn site_settings(&self) -> Result<Value, StoreError> {
         let stored = self.store().get::<Value>(&RecordKey::site_settings()).await?;
-        Ok(stored.map(|stored| stored.value).unwrap_or_default())
+        Ok(stored.map_or_default(|stored| stored.value))
     }
 
     /// Like [`decide`], for a change that needs a code. A wrong code is counted, and gets an error of the type `refusal`.

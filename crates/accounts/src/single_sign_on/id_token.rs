@@ -42,8 +42,9 @@ pub(crate) fn verified_payload(
     let token: CoreIdToken = text.parse().map_err(|error| malformed(&error))?;
     let (issuer, client_id) =
         (IssuerUrl::new(issuer.to_owned()).map_err(|error| malformed(&error))?, ClientId::new(client_id.to_owned()));
-    let verifier = CoreIdTokenVerifier::new_public_client(client_id.clone(), issuer, keys)
-        .set_time_fn(|| (std::time::SystemTime::from(now) - LEEWAY).into());
+    let now = std::time::SystemTime::try_from(now).map_err(|error| malformed(&error))?;
+    let verifier =
+        CoreIdTokenVerifier::new_public_client(client_id.clone(), issuer, keys).set_time_fn(|| (now - LEEWAY).into());
     let checked = claims(&token, &verifier, &client_id, &Nonce::new(nonce.to_owned()))?;
     if checked.authorized_party().is_some_and(|party| *party != client_id) {
         return Err(ClaimsVerificationError::InvalidAudience("`azp` names another application".to_owned()));

@@ -43,7 +43,7 @@ impl Cluster {
             return self.bucket_overview(bucket).await;
         }
         let state = self.records.state().await?;
-        let replacements = self.records.replacements().await?.map(|stored| stored.value).unwrap_or_default();
+        let replacements = self.records.replacements().await?.map_or_default(|stored| stored.value);
         let replacements = replacements.describe(&state.layout.value.current, Timestamp::now());
         let mut warnings = self.inner.membership.feature_warnings();
         warnings.extend(self.inner.membership.etcd_condition().warnings());

@@ -106,7 +106,7 @@ impl Cluster {
         let since = decision.nodes().iter().copied().map(since_of).max().unwrap_or(now);
         let past = self.records.replacements().await?;
         let expect = past.as_ref().map_or(Expect::Absent, |stored| Expect::At(stored.revision));
-        let known = past.map(|stored| stored.value).unwrap_or_default().after(decision, record, since_of, now);
+        let known = past.map_or_default(|stored| stored.value).after(decision, record, since_of, now);
         let reason = reason(decision, since);
         tracing::warn!(reason, "the layout is changed automatically");
         metrics::counter!("triton_cluster_replacements_total", "what" => metric_label(decision))

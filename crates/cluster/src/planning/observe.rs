@@ -61,7 +61,7 @@ impl Cluster {
         Ok(Situation {
             record: record.clone(),
             migration: state.migration().cloned(),
-            past: self.records.replacements().await?.map(|stored| stored.value).unwrap_or_default(),
+            past: self.records.replacements().await?.map_or_default(|stored| stored.value),
             infos: self.inner.health.current_infos(),
             machines: self.inner.health.machines(&record.nodes()),
             comparison: DigestComparison::default(),

@@ -1,7 +1,7 @@
 //! The content of the blobs: many small ones and some large ones.
 
 use bytes::Bytes;
-use rand::Rng;
+use rand::RngExt;
 
 const KIB: usize = 1024;
 const MIB: usize = 1024 * KIB;
@@ -10,7 +10,7 @@ const MIB: usize = 1024 * KIB;
 const CONTENT_BYTES_MAX: usize = 96 * MIB;
 
 /// The length of the next blob, from 1 B to 8 MiB.
-pub(super) fn length(rng: &mut impl Rng, content_bytes: usize) -> usize {
+pub(super) fn length(rng: &mut impl RngExt, content_bytes: usize) -> usize {
     let small = content_bytes > CONTENT_BYTES_MAX;
     match rng.random_range(0..1_000) {
         0..10 => 1,

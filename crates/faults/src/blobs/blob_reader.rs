@@ -7,7 +7,7 @@ use std::{
 
 use bytes::{Bytes, BytesMut};
 use futures_util::TryStreamExt as _;
-use rand::Rng;
+use rand::RngExt;
 use triton_api::BlobKey;
 use triton_ring::{Ring, RingError};
 
@@ -39,7 +39,7 @@ pub(super) async fn read(run: BlobRun, ring: Ring, reader: u64) {
 }
 
 /// A random part of a blob. It sometimes extends beyond the blob's end.
-fn random_part(len_bytes: usize, rng: &mut impl Rng) -> Range<u64> {
+fn random_part(len_bytes: usize, rng: &mut impl RngExt) -> Range<u64> {
     let len_bytes = len_bytes as u64;
     let start = rng.random_range(0..len_bytes);
     let end = rng.random_range(start + 1..=len_bytes + len_bytes / 8 + 1);

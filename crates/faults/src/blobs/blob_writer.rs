@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use rand::{Rng, rngs::StdRng};
+use rand::{RngExt, rngs::StdRng};
 use tokio::time::timeout;
 use triton_api::{BlobHash, BlobKey};
 use triton_client::ClientError;

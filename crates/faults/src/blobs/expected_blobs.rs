@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use rand::Rng;
+use rand::RngExt;
 use triton_api::{BlobHash, BlobKey};
 
 use crate::{read_times::Latencies, test_run::Run};
@@ -55,7 +55,7 @@ impl Records {
     }
 
     /// A random key with a wanted status, if a few attempts find one.
-    pub(super) fn pick(&self, rng: &mut impl Rng, wanted: impl Fn(BlobStatus) -> bool) -> Option<usize> {
+    pub(super) fn pick(&self, rng: &mut impl RngExt, wanted: impl Fn(BlobStatus) -> bool) -> Option<usize> {
         if self.entries.is_empty() {
             return None;
         }

@@ -2,7 +2,7 @@
 
 use std::{ops::Range, time::Duration};
 
-use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
+use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use triton_http::{MigrationStep, migration_step::Side};
 use triton_testkit::{Cut, Fault as LinkFault};
 

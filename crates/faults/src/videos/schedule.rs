@@ -2,7 +2,7 @@
 
 use std::{ops::Range, time::Duration};
 
-use rand::{Rng, SeedableRng, rngs::StdRng, seq::SliceRandom};
+use rand::{RngExt, SeedableRng, rngs::StdRng, seq::SliceRandom};
 use triton_testkit::Cut;
 
 use crate::fleet::{Effect, Fault, Part, Parts};
@@ -72,7 +72,7 @@ pub(crate) struct ScheduledFault {
 /// have shorter faults.
 pub(crate) fn schedule(seed: u64, is_short: bool, parts: Parts) -> impl Iterator<Item = ScheduledFault> {
     let mut rng = StdRng::seed_from_u64(seed);
-    let any = Any::choose(parts, &mut rng.clone());
+    let any = Any::choose(parts, &mut StdRng::seed_from_u64(seed));
     let is_possible = |fault: Fault| match fault.effect {
         Effect::CutFrom(peer, _) => parts.include(fault.part) && parts.include(peer),
         _ => parts.include(fault.part),

@@ -120,7 +120,7 @@ impl Operation {
             // Other processes may export their spans, which need a parent that the collector knows.
             return Self::unexported(parent.unwrap_or_else(|| new_trace(TraceFlags::SAMPLED)));
         };
-        let span = describe().start_with_context(tracer, &parent.map(as_parent).unwrap_or_default());
+        let span = describe().start_with_context(tracer, &parent.map_or_default(as_parent));
         Self { logged: Span::none(), ids: span.span_context().clone(), exported: Some(Box::new(span)) }
     }
 

@@ -191,7 +191,7 @@ mod tests {
         #[test]
         fn segments_have_the_kept_frames_and_begin_with_a_run(points in prop::collection::btree_set(0_u64..=1000, 2..40)) {
             let points: Vec<u64> = points.into_iter().collect();
-            let keep: Vec<_> = points.chunks_exact(2).map(|pair| pair[0]..pair[1]).collect();
+            let keep: Vec<_> = points.as_chunks::<2>().0.iter().map(|pair| pair[0]..pair[1]).collect();
             let runs = runs(&keep, &Grid::with_short_start(1000, RATE).boundaries());
             let frames: Vec<u64> = runs.iter().flat_map(|run| run.frames.clone()).collect();
             prop_assert_eq!(&frames, &keep.into_iter().flatten().collect::<Vec<_>>());

@@ -76,7 +76,7 @@ impl Pipeline {
         let mut seconds = 0;
         let mut sink = |piece: &[u8]| {
             pending.extend_from_slice(piece);
-            seconds += pending.chunks_exact(SECOND_BYTES).filter(|second| is_audible(second)).count();
+            seconds += pending.as_chunks::<SECOND_BYTES>().0.iter().filter(|second| is_audible(*second)).count();
             pending.drain(..pending.len() - pending.len() % SECOND_BYTES);
             if seconds >= enough { Err(RunError::EnoughOutput) } else { Ok(true) }
         };
@@ -97,6 +97,5 @@ impl Pipeline {
 }
 
 fn is_audible(samples: &[u8]) -> bool {
-    let amplitude = |sample: &[u8]| i16::from_le_bytes([sample[0], sample[1]]).unsigned_abs();
-    samples.chunks_exact(2).any(|sample| amplitude(sample) >= AUDIBLE_AMPLITUDE_MIN)
+    samples.as_chunks().0.iter().any(|sample| i16::from_le_bytes(*sample).unsigned_abs() >= AUDIBLE_AMPLITUDE_MIN)
 }

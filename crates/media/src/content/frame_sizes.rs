@@ -85,7 +85,7 @@ impl FrameSizes {
         let busiest_bytes: u64 = moving_bytes.chunks(STRETCH_SECONDS).map(|stretch| stretch.iter().sum()).max()?;
         let peak_bytes = busiest_bytes + keyframes.iter().max()?;
         let mut movement: Vec<u64> =
-            moving_bytes.chunks_exact_mut(STRETCH_SECONDS).map(|stretch| bits(median(stretch))).collect();
+            moving_bytes.as_chunks_mut::<STRETCH_SECONDS>().0.iter_mut().map(|stretch| bits(median(stretch))).collect();
         movement.sort_unstable();
         moving_bytes.sort_unstable();
         let busy_second = bits(*moving_bytes.iter().rev().nth(moving_bytes.len() / SECONDS_PER_BURST)?);

@@ -92,7 +92,7 @@ impl Pipeline {
     ) -> Result<Option<Quiet>, PipelineError> {
         let video = &info.video;
         let sizes = if info.demuxer == Demuxer::Mov { self.frame_sizes(info, source).await? } else { None };
-        let quiet = sizes.as_ref().map(FrameSizes::quiet).unwrap_or_default();
+        let quiet = sizes.as_ref().map_or_default(FrameSizes::quiet);
         match sizes.as_ref().map_or(Verdict::Unclear, FrameSizes::verdict) {
             Verdict::Quiet => return Ok(Some(quiet)),
             Verdict::Unclear if info.middle != Sight::Footage => {}

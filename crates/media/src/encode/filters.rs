@@ -259,7 +259,7 @@ pub(crate) fn audio_graph(plan: &Plan, track: &AudioTrack, audio: &str, sample_r
 pub(crate) fn endless_audio(plan: &Plan, track: &AudioTrack, audio: &str, sample_rate: u32) -> String {
     // ffmpeg's own conversion would add 3 dB.
     let (mix, layout) = if plan.is_mono() { (",pan=mono|c0=0.5*c0+0.5*c1", "mono") } else { ("", "stereo") };
-    let mending = track.mending.map(Mending::filters).unwrap_or_default();
+    let mending = track.mending.map_or_default(Mending::filters);
     format!("{audio}{mending}{mix},aformat=sample_fmts=fltp:sample_rates={sample_rate}:channel_layouts={layout},apad")
 }
 

@@ -191,5 +191,5 @@ impl<'a> Splitter<'a> {
 fn whole_box(bytes: &[u8]) -> Option<([u8; 4], usize)> {
     let (size, rest) = bytes.split_first_chunk()?;
     let len = (u32::from_be_bytes(*size) as usize).max(8);
-    Some((*rest.first_chunk()?, len)).filter(|_| len <= bytes.len())
+    (len <= bytes.len()).then_some((*rest.first_chunk()?, len))
 }

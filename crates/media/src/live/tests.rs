@@ -1,7 +1,7 @@
 //! The pure parts: the clock of a sender, the input of an encoder, and the joined file.
 
 use bytes::Bytes;
-use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 
 use super::{Container, Feed, FlvWriter, Joiner, Picture, Tag, Tracks, UnsupportedCodec, end_ms, flv, largest_size};
 

@@ -5,7 +5,7 @@ use proptest::{prelude::*, test_runner::RngSeed};
 use super::*;
 
 fn shown(time: Option<Timestamp>) -> String {
-    time.map(|time| time.strftime("%F %T").to_string()).unwrap_or_default()
+    time.map_or_default(|time| time.strftime("%F %T").to_string())
 }
 
 #[test]

@@ -40,7 +40,7 @@ pub(super) struct StillPicture {
 
 /// The still pictures in these consecutive samples, in order.
 pub(super) fn still_pictures(samples: &[u8]) -> Vec<StillPicture> {
-    let samples: Vec<&[u8]> = samples.chunks_exact(WIDTH * HEIGHT).collect();
+    let samples: Vec<&[u8]> = samples.as_chunks::<{ WIDTH * HEIGHT }>().0.iter().map(|sample| &sample[..]).collect();
     let steps: Vec<Cells> = samples.windows(2).map(|pair| Cells::ALL.changed(pair[0], pair[1])).collect();
     let restless: Vec<Cells> = steps.windows(RESTLESS_SECONDS).map(Cells::restless).collect();
     let mut found: Vec<StillPicture> = Vec::new();

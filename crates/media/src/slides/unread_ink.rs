@@ -39,7 +39,7 @@ pub(super) fn without_words(mut file: Vec<u8>, words: &[Area]) -> Option<Vec<u8>
 
 #[cfg(test)]
 mod tests {
-    use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
+    use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 
     use super::*;
 

@@ -75,7 +75,7 @@ impl Meter {
     /// Returns the number of blocks so far.
     pub(crate) fn push(&mut self, piece: &[u8]) -> usize {
         self.pending.extend_from_slice(piece);
-        self.blocks.extend(self.pending.chunks_exact(BLOCK_BYTES).map(Block::of));
+        self.blocks.extend(self.pending.as_chunks::<BLOCK_BYTES>().0.iter().map(|block| Block::of(block)));
         self.pending.drain(..self.pending.len() - self.pending.len() % BLOCK_BYTES);
         self.blocks.len()
     }

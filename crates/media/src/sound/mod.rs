@@ -161,7 +161,7 @@ impl Listener<'_> {
         let mut arguments = Arguments::default();
         arguments.words("-hide_banner -nostdin -nostats -loglevel error -filter_complex_threads 1");
         pipeline.add_source(&mut arguments, source, info, start, info.search_options());
-        let trim = start.map(|start| format!("atrim=start={start:.3},")).unwrap_or_default();
+        let trim = start.map_or_default(|start| format!("atrim=start={start:.3},"));
         arguments.option("-filter_complex", format!("{}{trim}{FILTERS}[a0]", decoded_track(info, track.index)));
         arguments.words("-map [a0] -flush_packets 0 -f f32le pipe:1");
         let time_max = pipeline.settings.limits.probe_time_max;

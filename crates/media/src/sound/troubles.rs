@@ -26,8 +26,8 @@ enum Trouble {
 
 /// The notices for a track that gets this mending.
 pub(super) fn troubles(levels: &Levels, mending: Option<Mending>) -> Vec<FileNotice> {
-    let windows = levels.0.chunks_exact(WINDOW_BLOCKS).enumerate();
-    let audible = windows.filter(|(_, window)| lufs(window, mending) > AUDIBLE_LUFS);
+    let windows = levels.0.as_chunks::<WINDOW_BLOCKS>().0.iter().enumerate();
+    let audible = windows.filter(|(_, window)| lufs(*window, mending) > AUDIBLE_LUFS);
     let judged: Vec<(usize, Option<Trouble>)> = audible.map(|(at, window)| (at, trouble_of(window, mending))).collect();
     let count_min = (judged.len() / 4).clamp(WINDOWS_MIN, WINDOWS_ENOUGH).min(judged.len());
     let notice_of = |trouble: Trouble| {
@@ -41,9 +41,10 @@ pub(super) fn troubles(levels: &Levels, mending: Option<Mending>) -> Vec<FileNot
 
 /// Returns true if at least half of the audible windows have speech.
 pub(super) fn is_mostly_speech(levels: &Levels) -> bool {
-    let audible = levels.0.chunks_exact(WINDOW_BLOCKS).filter(|window| lufs(window, None) > AUDIBLE_LUFS);
-    let has_speech =
-        |window: &&[Block]| is_like_speech(&window.iter().map(|block| block.power(None)).collect::<Vec<_>>());
+    let audible = levels.0.as_chunks::<WINDOW_BLOCKS>().0.iter().filter(|window| lufs(*window, None) > AUDIBLE_LUFS);
+    let has_speech = |window: &&[Block; WINDOW_BLOCKS]| {
+        is_like_speech(&window.iter().map(|block| block.power(None)).collect::<Vec<_>>())
+    };
     2 * audible.clone().filter(has_speech).count() >= audible.count()
 }
 

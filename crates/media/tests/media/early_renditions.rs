@@ -118,7 +118,7 @@ async fn pieces_of_early_audio_join_without_a_click() {
     let whole = bench.publish_audio("a.mp4", plan).await;
     let samples = |file: &str| -> Vec<i16> {
         let (bytes, _) = run("ffmpeg", &["-v", "error", "-i", file, "-t", "19", "-ac", "1", "-f", "s16le", "-"]);
-        bytes.chunks_exact(2).map(|pair| i16::from_le_bytes([pair[0], pair[1]])).collect()
+        bytes.as_chunks().0.iter().map(|pair| i16::from_le_bytes(*pair)).collect()
     };
     let expected = samples(&whole.assembled(&whole.audio[0]));
     let error_max = samples(&file).iter().zip(&expected).map(|(early, whole)| early.abs_diff(*whole)).max().unwrap();

@@ -90,7 +90,7 @@ pub(crate) fn frame_numbers_through(video: &str, filter: &str) -> Vec<u32> {
     ];
     let (frames, stderr) = run("ffmpeg", &arguments);
     assert_eq!(stderr, "", "{video}");
-    frames.chunks_exact(BITS * 2).map(number).collect()
+    frames.as_chunks::<{ BITS * 2 }>().0.iter().map(|frame| number(frame)).collect()
 }
 
 fn number(frame: &[u8]) -> u32 {
@@ -110,7 +110,7 @@ pub(crate) fn click_times(audio: &str) -> Vec<f64> {
         ["-v", "error", "-nostdin", "-copyts", "-i", audio, "-map", "0:a:0", "-af", filter, "-f", "f32le", "-"];
     let (bytes, stderr) = run("ffmpeg", &arguments);
     assert_eq!(stderr, "", "{audio}");
-    let samples = bytes.chunks_exact(4).map(|sample| f32::from_le_bytes(sample.try_into().unwrap()));
+    let samples = bytes.as_chunks().0.iter().map(|sample| f32::from_le_bytes(*sample));
     let (mut clicks, mut quiet_until) = (Vec::new(), 0);
     for (index, sample) in samples.enumerate() {
         if index >= quiet_until && sample.abs() > 0.2 {

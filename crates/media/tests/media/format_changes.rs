@@ -83,7 +83,7 @@ async fn interlaced_part_after_a_progressive_one_is_deinterlaced() {
         let graph = "scale=1:240:flags=area,format=gray";
         let (columns, _) =
             run("ffmpeg", &["-v", "error", "-nostdin", "-i", &video, "-vf", graph, "-f", "rawvideo", "-"]);
-        let interlaced = columns.chunks_exact(240).skip(50);
+        let interlaced = columns.as_chunks::<240>().0.iter().skip(50);
         let steps = interlaced.flat_map(|column| column.windows(2).map(|pair| pair[0].abs_diff(pair[1])));
         assert!(steps.max().unwrap() < 60, "{codec}: white and black lines alternate");
     }

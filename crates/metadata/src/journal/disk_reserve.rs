@@ -7,7 +7,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use rand::RngCore as _;
+use rand::Rng as _;
 use rustix::fs::{FallocateFlags, fallocate, statvfs};
 
 const RESERVE_BYTES: u64 = 8 * 1024 * 1024;

@@ -77,7 +77,7 @@ impl Snapshot {
 }
 
 fn merged(packed: Option<Stored<PackedRenditions>>, long: impl Iterator<Item = TrackRecord>) -> Vec<TrackSummary> {
-    let mut renditions = packed.map(|packed| packed.value.0).unwrap_or_default();
+    let mut renditions = packed.map_or_default(|packed| packed.value.0);
     renditions.merge(long);
     renditions.tracks
 }

@@ -74,7 +74,7 @@ pub(super) fn indexed(text: &str) -> String {
             tokens.push(word.text.clone());
         }
     }
-    let spelled = spelled_out(text).map(|text| words(&text)).unwrap_or_default();
+    let spelled = spelled_out(text).map_or_default(|text| words(&text));
     let changed = spelled.iter().zip(&typed).filter(|(spelled, typed)| spelled.text != typed.text);
     others.extend(changed.map(|(spelled, _)| spelled.text.clone()));
     for compound in compounds(&typed).chain(compounds(&spelled)).filter(|parts| parts.len() > 1) {
@@ -102,7 +102,7 @@ pub(super) fn searched_sequence(text: &str) -> Vec<String> {
 /// `None` if there are no words.
 pub(super) fn match_expression(text: &str) -> Option<String> {
     let text = limited(text);
-    let spelled = spelled_out(&text).map(|text| words(&text)).unwrap_or_default();
+    let spelled = spelled_out(&text).map_or_default(|text| words(&text));
     expression(&words(&text), |typed, at| {
         let spellings = [typed, spelled.get(..typed.len()).unwrap_or_default()];
         spellings.into_iter().flat_map(|words| alternatives(words, at)).collect()

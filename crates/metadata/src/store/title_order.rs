@@ -53,7 +53,7 @@ pub(super) fn page(
 /// Without a known language, the order is the one that English, German, French and many others share.
 pub(super) fn collator(language: Option<&Language>) -> CollatorBorrowed<'static> {
     let language = language.and_then(|language| LanguageIdentifier::try_from_str(language.as_str()).ok());
-    let mut preferences = language.map(CollatorPreferences::from).unwrap_or_default();
+    let mut preferences = language.map_or_default(CollatorPreferences::from);
     preferences.numeric_ordering = Some(CollationNumericOrdering::True);
     let mut options = CollatorOptions::default();
     // Accents matter, but case does not.

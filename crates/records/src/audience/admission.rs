@@ -121,7 +121,7 @@ impl<'a> Admission<'a> {
 
     /// The time in which a pending edit does not let its principal wait.
     pub fn kept_times(&self) -> Availability {
-        self.only.map(|keepers| keepers.times_of(self)).unwrap_or_default()
+        self.only.map_or_default(|keepers| keepers.times_of(self))
     }
 
     pub fn holds_at(&self, time: Timestamp) -> bool {

@@ -81,7 +81,7 @@ impl VideoRecord {
 
     /// Notes the time if the video reaches further than ever before. Otherwise, keeps its time as it is.
     pub fn follow_debut(&mut self, before: &Self, former: Within<'_>, present: Within<'_>, now: Timestamp) {
-        let widest = before.breadth(former, now).max(before.debut.map(|debut| debut.breadth).unwrap_or_default());
+        let widest = before.breadth(former, now).max(before.debut.map_or_default(|debut| debut.breadth));
         let breadth = self.breadth(present, now);
         if breadth > widest {
             self.debut = Some(Debut { at: now, breadth });

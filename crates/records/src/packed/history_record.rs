@@ -75,7 +75,7 @@ fn read_entry(entry: &[u8]) -> Option<(VideoId, PositionRecord)> {
 
 #[cfg(test)]
 mod tests {
-    use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
+    use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
     use serde_json::json;
 
     use super::*;

@@ -105,7 +105,7 @@ impl Media {
         let (mut owned, next) = (self.blobs(), self.next_generation());
         // A crash may have left the plan of this generation.
         owned.extend(after.is_none_or(|after| after.next_generation() != next).then_some(BlobSet::Generation(next)));
-        &owned - &after.map(Self::blobs).unwrap_or_default()
+        &owned - &after.map_or_default(Self::blobs)
     }
 
     /// The size that counts against the owner's quota. Either file may stay when a replacement ends.

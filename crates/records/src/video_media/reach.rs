@@ -106,7 +106,7 @@ impl Media {
     pub fn shown_chapters(&self) -> Vec<Chapter> {
         let published = self.published.as_ref();
         let described = chapters(&self.description, published.map(|p| p.duration_ms));
-        if described.is_empty() { published.map(|p| p.chapters.clone()).unwrap_or_default() } else { described }
+        if described.is_empty() { published.map_or_default(|p| p.chapters.clone()) } else { described }
     }
 
     /// A stored position in the time that viewers see. Like captions, it keeps this time when the file changes.

@@ -24,8 +24,10 @@ pub(super) fn levels_db(samples: &[f32]) -> Vec<f32> {
         filtered * filtered
     };
     let frame_samples = f32::from(u16::try_from(FRAME_SAMPLES).expect("a frame is short"));
-    let level = |frame: &[f32]| 10.0 * (frame.iter().map(&mut power).sum::<f32>() / frame_samples + 1e-10).log10();
-    samples.chunks_exact(FRAME_SAMPLES).map(level).collect()
+    let level = |frame: &[f32; FRAME_SAMPLES]| {
+        10.0 * (frame.iter().map(&mut power).sum::<f32>() / frame_samples + 1e-10).log10()
+    };
+    samples.as_chunks().0.iter().map(level).collect()
 }
 
 /// Returns true for each frame that stands out from the background noise around it.

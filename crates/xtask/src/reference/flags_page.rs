@@ -44,7 +44,7 @@ fn write_command(page: &mut String, level: &str, name: &str, command: &Command) 
 }
 
 fn row(flag: &Arg) -> String {
-    let variable = flag.get_env().map(|name| format!("`{}`", name.to_string_lossy())).unwrap_or_default();
+    let variable = flag.get_env().map_or_default(|name| format!("`{}`", name.to_string_lossy()));
     let cells = [usage(flag), variable, meaning(flag)].map(|cell| cell.replace('|', "\\|").replace('\n', " "));
     format!("| {} |", cells.join(" | "))
 }
@@ -60,7 +60,7 @@ fn usage(flag: &Arg) -> String {
 }
 
 fn meaning(flag: &Arg) -> String {
-    let mut parts = vec![flag.get_long_help().or(flag.get_help()).map(ToString::to_string).unwrap_or_default()];
+    let mut parts = vec![flag.get_long_help().or(flag.get_help()).map_or_default(ToString::to_string)];
     let values = code_list(flag.get_possible_values().iter().map(PossibleValue::get_name));
     if flag.get_action().takes_values() && !values.is_empty() && !flag.is_hide_possible_values_set() {
         parts.push(format!("[values: {values}]"));

@@ -126,7 +126,7 @@ impl Footer {
         let (sums, description) = body.split_at(sums_bytes);
         let description: Description =
             serde_json::from_slice(description).map_err(|_| FooterError("the description cannot be parsed"))?;
-        let sums: Vec<u32> = sums.chunks_exact(4).filter_map(|sum| u32_at(sum, 0)).collect();
+        let sums: Vec<u32> = sums.as_chunks().0.iter().map(|sum| u32::from_le_bytes(*sum)).collect();
         let declared = numbers.first_chunk::<8>().map(|len| u64::from_le_bytes(*len));
         if declared != Some(len_bytes) || description.len_bytes != len_bytes {
             return Err(FooterError("the length does not match"));

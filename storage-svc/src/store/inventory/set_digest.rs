@@ -47,8 +47,8 @@ impl SetSum {
     /// Converts the sum to the digest that is sent to other nodes and saved in the ledger file.
     pub(crate) fn digest(self) -> BlobHash {
         let mut bytes = [0; 32];
-        for (chunk, number) in bytes.chunks_exact_mut(8).zip(self.0) {
-            chunk.copy_from_slice(&number.to_le_bytes());
+        for (chunk, number) in bytes.as_chunks_mut::<8>().0.iter_mut().zip(self.0) {
+            *chunk = number.to_le_bytes();
         }
         BlobHash::from(bytes)
     }

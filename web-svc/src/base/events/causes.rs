@@ -26,7 +26,7 @@ pub(crate) fn of_video(
     if is_no_news(before, after) {
         return Vec::new();
     }
-    let reached = before.map(|before| reach(before, now)).unwrap_or_default();
+    let reached = before.map_or_default(|before| reach(before, now));
     let about =
         |kind, to: Option<Recipient<'_>>| NoticeEntry { videos: vec![after.id], ..NoticeEntry::new(kind, to, now) };
     let mut notices: Vec<NoticeEntry> = Vec::new();

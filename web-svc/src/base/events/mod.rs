@@ -108,7 +108,7 @@ pub(crate) fn of_video(app: &Base, before: Option<&VideoRecord>, after: Option<&
         .hand_in
         .as_ref()
         .map(|hand_in| json!({"from": hand_in.from, "sender_id": hand_in.sender, "assignment": hand_in.assignment}));
-    let languages = before.zip(after).map(|(before, after)| new_captions(before, after)).unwrap_or_default();
+    let languages = before.zip(after).map_or_default(|(before, after)| new_captions(before, after));
     let duration = json!({"duration_ms": video.published.as_ref().map(|published| published.duration_ms)});
     let events = [
         (began(|video| video.hand_in.is_some() && video.check_received().is_ok()), "hand_in.received", json!(hand_in)),

@@ -68,5 +68,5 @@ pub(super) async fn subscribers(app: &Base, event: &str) -> Result<Vec<WebhookId
 
 pub(crate) async fn all(store: &Store) -> Result<Vec<Subscription>, StoreError> {
     let stored = store.get::<WebhooksRecord>(&RecordKey::webhooks()).await?;
-    Ok(stored.map(|stored| stored.value.webhooks).unwrap_or_default())
+    Ok(stored.map_or_default(|stored| stored.value.webhooks))
 }

@@ -271,6 +271,6 @@ async fn wait_for_record(app: &Library, key: RecordKey) -> Result<(), StoreError
 /// The id of the video or the collection in the path of a request.
 async fn path_id<T: FromStr<Err = ParseIdError>>(parts: &mut Parts) -> Result<T, ApiError> {
     let parameters = RawPathParams::from_request_parts(parts, &()).await.map_err(ApiError::internal)?;
-    let id = parameters.iter().find(|(name, _)| *name == "id").map(|(_, id)| id).unwrap_or_default();
+    let id = parameters.iter().find(|(name, _)| *name == "id").map_or_default(|(_, id)| id);
     id.parse().map_err(|error| ApiError::bad_request(format!("Invalid URL: {error}")))
 }

@@ -115,7 +115,7 @@ async fn common_view(
 
 /// The facts that the managers of a video should know.
 fn notices(record: &VideoRecord, collections: &VideoCollections, now: Timestamp) -> Vec<FileNotice> {
-    let mut notices = record.published.as_ref().map(|published| published.notices.clone()).unwrap_or_default();
+    let mut notices = record.published.as_ref().map_or_default(|published| published.notices.clone());
     // After a failure, the former notices offer the choice again.
     let awaits_sound = record.has_pending_sound() && record.state != VideoState::Failed;
     if awaits_sound {

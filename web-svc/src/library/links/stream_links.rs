@@ -45,7 +45,7 @@ pub(crate) async fn create(
     let link = new_link(app, caller, NewShareLink { name, expires_at, password, download }).await?;
     let link = links.add(app, caller, LinkRecord { all_broadcasts, ..link }).await?;
     // Only the committed link names its broadcast.
-    let committed = app.store.stream(id).await?.map(|stream| stream.value.links).unwrap_or_default();
+    let committed = app.store.stream(id).await?.map_or_default(|stream| stream.value.links);
     Ok(committed.into_iter().find(|other| other.id == link.id).unwrap_or(link))
 }
 

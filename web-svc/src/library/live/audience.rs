@@ -121,7 +121,7 @@ impl Audience {
         let manifest = state.manifest.get_or_insert_with(|| {
             let write =
                 |format: &LiveFormat| format.dash_manifest(BroadcastRecord::GENERATION, edge, is_in_gap, app.now());
-            let text = Bytes::from(broadcast.format.as_ref().map(write).unwrap_or_default());
+            let text = Bytes::from(broadcast.format.as_ref().map_or_default(write));
             Manifest { shown, built_at: Instant::now(), hash: blake3::hash(&text), text }
         });
         (manifest.text.clone(), manifest.hash)

@@ -41,7 +41,7 @@ impl FrontPageRecord {
 pub(crate) async fn read(store: &Store) -> Result<FrontPageRecord, StoreError> {
     match store.get_often(&RecordKey::front_page()).await {
         Err(StoreError::Decode { .. }) => Ok(FrontPageRecord::default()),
-        found => Ok(found?.map(|stored| stored.value).unwrap_or_default()),
+        found => Ok(found?.map_or_default(|stored| stored.value)),
     }
 }
 

@@ -68,9 +68,9 @@ async fn old_address(
     old_id: Result<Path<String>, PathRejection>,
     uri: Uri,
 ) -> Result<Response, ApiError> {
-    let old_id = old_id.map(|path| path.0).unwrap_or_default();
+    let old_id = old_id.map_or_default(|path| path.0);
     let mut response = if let Some(id) = found_by(&app, &caller, &old_id).await? {
-        let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
+        let query = uri.query().map_or_default(|query| format!("?{query}"));
         Redirect::temporary(&format!("/v/{id}{query}")).into_response()
     } else {
         not_found(&app, "/old", &HeaderMap::new()).await

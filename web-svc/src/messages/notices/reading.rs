@@ -54,8 +54,8 @@ pub(crate) async fn within(
 ) -> Result<Vec<Notice>, ApiError> {
     let Some(id) = caller.viewer_id() else { return Ok(Vec::new()) };
     let (saved, user) = (entries::saved_by(app, id).await?, app.accounts.user(id).await?);
-    let groups = user.as_ref().map(|user| user.groups.as_slice()).unwrap_or_default();
-    let courses = user.as_ref().map(|user| user.courses.as_slice()).unwrap_or_default();
+    let groups = user.as_ref().map_or_default(|user| user.groups.as_slice());
+    let courses = user.as_ref().map_or_default(|user| user.courses.as_slice());
     let names = [groups, &app.accounts.former_names(groups).await?].concat();
     let viewer = &list_viewer(caller, false);
     let reader = NoticeReader { id, groups: &names, courses, saved: &saved, is_admin: caller.is_admin(), viewer };

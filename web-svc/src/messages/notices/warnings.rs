@@ -32,14 +32,14 @@ struct Warning {
 
 /// The finding with this code, if it still holds.
 pub(super) async fn current(app: &Messages, code: &str) -> Result<Option<Finding>, StoreError> {
-    let told = app.store.get::<Told>(&RecordKey::warnings()).await?.map(|told| told.value).unwrap_or_default();
+    let told = app.store.get::<Told>(&RecordKey::warnings()).await?.map_or_default(|told| told.value);
     Ok(told.warnings.into_iter().find(|one| one.finding.code == code && !one.is_over).map(|one| one.finding))
 }
 
 /// Announces the findings that need an administrator and are new.
 pub(crate) async fn update(app: &Messages, findings: &[Finding]) -> Result<(), ApiError> {
     let stored = app.store.get::<Told>(&RecordKey::warnings()).await?;
-    let (expect, before) = (Expect::unchanged(stored.as_ref()), stored.map(|told| told.value).unwrap_or_default());
+    let (expect, before) = (Expect::unchanged(stored.as_ref()), stored.map_or_default(|told| told.value));
     let (now, mut after, mut notices) = (app.now(), before.clone(), Vec::new());
     let urgent: Vec<&Finding> = findings.iter().filter(|finding| finding.severity.needs_attention()).collect();
     after.warnings.retain(|known| known.told_at + if known.is_over { QUIET_FOR } else { REPEATED_AFTER } > now);

@@ -170,7 +170,7 @@ async fn find(app: &Messages, id: WebhookId) -> Result<Subscription, ApiError> {
 async fn deliveries(app: &Messages, id: WebhookId) -> Result<Vec<Delivery>, StoreError> {
     match app.store.get::<DeliveriesRecord>(&RecordKey::deliveries(id)).await {
         Err(StoreError::Decode { .. }) => Ok(Vec::new()),
-        stored => Ok(stored?.map(|stored| stored.value.deliveries).unwrap_or_default()),
+        stored => Ok(stored?.map_or_default(|stored| stored.value.deliveries)),
     }
 }
 

@@ -62,7 +62,7 @@ impl HealthRecorder {
     async fn record(&self, sample: SpaceSample) -> Result<(), ApiError> {
         let stored = self.app.store.get::<SpaceHistory>(&RecordKey::space_history()).await?;
         let expect = stored.as_ref().map_or(Expect::Absent, |stored| Expect::At(stored.revision));
-        let history = stored.map(|stored| stored.value).unwrap_or_default();
+        let history = stored.map_or_default(|stored| stored.value);
         if let Some(samples) = verdicts::space::with_sample(&history.samples, sample) {
             let change = Change::new().put(RecordKey::space_history(), expect, &SpaceHistory { samples, ..history })?;
             self.app.journal.commit(change).await?;

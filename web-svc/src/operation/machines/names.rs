@@ -33,7 +33,7 @@ pub(super) async fn rename(app: &Operations, cluster: &Cluster, id: NodeId, name
     decide(&*app.journal, || async {
         let stored = app.store.get::<MachineNames>(&RecordKey::machine_names()).await?;
         let expect = stored.as_ref().map_or(Expect::Absent, |stored| Expect::At(stored.revision));
-        let mut record = stored.map(|stored| stored.value).unwrap_or_default();
+        let mut record = stored.map_or_default(|stored| stored.value);
         record.names.retain(|id, _| hosts.get(id).is_some_and(|host| host.machine != *machine));
         let nodes = hosts.iter().filter(|(_, host)| host.machine == *machine && !name.is_empty());
         record.names.extend(nodes.map(|(id, _)| (*id, name.to_owned())));

@@ -42,7 +42,7 @@ struct RefusalsRecord {
 
 pub(crate) async fn all(app: &Teaching) -> Result<Vec<LtiRefusal>, StoreError> {
     let stored = app.store.get::<RefusalsRecord>(&RecordKey::refused_launches()).await?;
-    let mut refusals = stored.map(|stored| stored.value.refusals).unwrap_or_default();
+    let mut refusals = stored.map_or_default(|stored| stored.value.refusals);
     refusals.retain(|refusal| refusal.at + KEPT_FOR > app.now());
     Ok(refusals)
 }

@@ -123,7 +123,7 @@ pub(super) async fn send(request: RequestBuilder, bytes_max: usize) -> Result<An
     if !response.status().is_success() {
         let said =
             ["/error_description", "/error", "/errors/message"].iter().find_map(|path| body.pointer(path)?.as_str());
-        let said = said.map(|text| format!(" and {}", quoted(text))).unwrap_or_default();
+        let said = said.map_or_default(|text| format!(" and {}", quoted(text)));
         return Err(RequestError::Status { status: response.status(), said });
     }
     Ok(Answer { headers: response.headers().clone(), body })

@@ -185,7 +185,7 @@ fn complete_hand_in(record: &mut Value) {
 /// The items that an extract takes from a record.
 fn items(extract: &Extract, key: &RecordKey, record: &Value, person: &str) -> Vec<Item> {
     let parts = match extract.each_of {
-        Some(list) => at(record, list).and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default(),
+        Some(list) => at(record, list).and_then(Value::as_array).map_or_default(Vec::as_slice),
         None => std::slice::from_ref(record),
     };
     let is_about_person = |part: &&Value| {

@@ -183,7 +183,7 @@ async fn with_counters(store: &Store, id: VideoId, added: &Counters) -> Result<O
         stored.is_none().then(|| (RecordKey::video(id).into(), Expect::At(video.revision))).into_iter().collect();
     // Merged days cannot be told apart again.
     let (file, today) = (video.value.file_id(), today(store.confirmed_time().await?.date));
-    let mut counters = stored.map(|stored| stored.value.0).unwrap_or_default().up_to_date(file, today);
+    let mut counters = stored.map_or_default(|stored| stored.value.0).up_to_date(file, today);
     counters.add(added.clone().up_to_date(file, today));
     Ok(to_raw_value(&Deflated(counters)).ok().map(|value| Write { key, expect, value, owners, message: None }))
 }

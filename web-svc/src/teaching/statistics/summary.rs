@@ -44,8 +44,7 @@ impl Summary {
     /// Adds a video, with one of every `step` moments of its curve.
     async fn add(&mut self, store: &Store, video: &VideoRecord, step: usize) -> Result<(), StoreError> {
         let stored = store.get::<Deflated<Counters>>(&RecordKey::statistics(video.id)).await?;
-        let counters =
-            stored.map(|stored| stored.value.0).unwrap_or_default().up_to_date(video.file_id(), today(store.now()));
+        let counters = stored.map_or_default(|stored| stored.value.0).up_to_date(video.file_id(), today(store.now()));
         let Statistics { retention, retention_ms, chapters, videos, .. } = &mut self.statistics;
         let (views, watched_ms) = counters.periods.sums();
         let unavailable = !video.has_started(store.now()) || video.published.is_none();

@@ -35,7 +35,7 @@ async fn user_path(person: &Caller) -> String {
 /// One file of a person's export, or null.
 async fn exported(person: &Caller, name: &str) -> Value {
     let files = unzip(person, &format!("{}/export", user_path(person).await)).await;
-    files.iter().find(|file| file.0 == name).map(|file| serde_json::from_slice(&file.1).unwrap()).unwrap_or_default()
+    files.iter().find(|file| file.0 == name).map_or_default(|file| serde_json::from_slice(&file.1).unwrap())
 }
 
 async fn remove(school: &School, person: &Caller) {

@@ -3,7 +3,7 @@
 use std::{path::Path, process::Command};
 
 use futures_util::{StreamExt as _, stream};
-use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 use triton_testkit::{WebService, clips};
 
 use super::outcome::{Outcome, assert_nothing_left, assert_readable, memory_kib, outcome};

@@ -20,7 +20,7 @@ async fn cluster_reports_what_the_programs_print() {
             assert_eq!(version.as_deref(), Some(env!("CARGO_PKG_VERSION")));
             let has_git = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.git")).exists();
             assert!(commit.is_some() || !has_git, "{program} has no commit");
-            let commit = commit.as_ref().map(|commit| format!(" ({commit})")).unwrap_or_default();
+            let commit = commit.as_ref().map_or_default(|commit| format!(" ({commit})"));
             let path = Path::new(env!("CARGO_BIN_EXE_web-svc")).with_file_name(program);
             let printed = String::from_utf8(Command::new(path).arg("--version").output().unwrap().stdout).unwrap();
             assert_eq!(printed, format!("{program} {}{commit}\n", env!("CARGO_PKG_VERSION")));

@@ -4,7 +4,7 @@ use jiff::{
     ToSpan as _,
     civil::{Date, date},
 };
-use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 use serde_json::json;
 use triton_api::{VideoId, rest::editing::TimeRange};
 use triton_records::{CutsRecord, Deflated, VideoRecord};

@@ -73,7 +73,7 @@ impl Downloads {
 /// The name of the folder above the file's folder, such as "YouTube and YouTube Music". A table only describes videos
 /// of the same product. Otherwise, an unrelated file with the title of a public video would be published.
 fn product(file: &SourceFile) -> String {
-    let name = file.folder().parent().map(name_of).unwrap_or_default();
+    let name = file.folder().parent().map_or_default(name_of);
     if name.to_lowercase().ends_with(".zip") { String::new() } else { name }
 }
 

@@ -21,7 +21,7 @@ impl Table {
                 cells.len(),
             )
         };
-        let delimiter = [b'\t', b';', b','].into_iter().max_by_key(known_cells).unwrap_or(b',');
+        let delimiter = b"\t;,".iter().copied().max_by_key(known_cells).unwrap_or(b',');
         let filled = |row: &Vec<String>| row.iter().filter(|cell| !cell.is_empty()).count();
         let mut rows = records(text, delimiter).filter(|row| filled(row) > 0).skip_while(|row| filled(row) < 2);
         Self { header: rows.next().unwrap_or_default(), rows: rows.collect() }

@@ -1,7 +1,7 @@
 //! The things that happen to a school. Each is one commit, except where work of many commits runs without a break.
 
 use jiff::Timestamp;
-use rand::{Rng as _, seq::IndexedRandom as _};
+use rand::{RngExt as _, seq::IndexedRandom as _};
 use serde_json::json;
 use triton_api::{
     CollectionId, LinkId, PlatformId, UserId, VideoId,

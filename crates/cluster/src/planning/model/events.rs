@@ -1,6 +1,6 @@
 //! Failures, uploads and changes of the leader.
 
-use rand::{Rng, seq::IteratorRandom};
+use rand::{RngExt, seq::IteratorRandom};
 use triton_api::{
     NodeId,
     rest::layout::{LayoutNode, NodeState},

@@ -1,6 +1,6 @@
 //! Lost files, forced removals and old snapshots.
 
-use rand::{Rng, seq::IteratorRandom};
+use rand::{RngExt, seq::IteratorRandom};
 use triton_api::{
     NodeId,
     rest::layout::{LayoutNode, NodeState},

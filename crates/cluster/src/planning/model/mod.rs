@@ -16,7 +16,7 @@ use std::{
     panic::{AssertUnwindSafe, catch_unwind},
 };
 
-use rand::Rng;
+use rand::RngExt;
 
 use self::world::{Safeguards, World};
 

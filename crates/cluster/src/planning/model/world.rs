@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::Xoshiro256PlusPlus};
 use triton_api::{
     BlobHash, NodeId, PartitionId,
     rest::{
@@ -120,7 +120,7 @@ impl Node {
 
 #[derive(Clone)]
 pub(super) struct World {
-    pub(super) random: StdRng,
+    pub(super) random: Xoshiro256PlusPlus,
     pub(super) story: Vec<String>,
     pub(super) safeguards: Safeguards,
     pub(super) minute: u32,
@@ -140,7 +140,7 @@ pub(super) struct World {
 
 impl World {
     pub(super) fn new(seed: u64, safeguards: Safeguards) -> Self {
-        let mut random = StdRng::seed_from_u64(seed);
+        let mut random = Xoshiro256PlusPlus::seed_from_u64(seed);
         let nodes = random_nodes(&mut random);
         let mut entries: Vec<LayoutNode> = nodes.values().map(|node| node.entry.clone()).collect();
         let is_from_older_release = random.random_ratio(1, 4);
@@ -289,7 +289,7 @@ impl World {
 }
 
 /// 1 to 12 machines with 1 to 8 disks. Most clusters are small, because those have the most special cases.
-fn random_nodes(random: &mut StdRng) -> BTreeMap<NodeId, Node> {
+fn random_nodes(random: &mut Xoshiro256PlusPlus) -> BTreeMap<NodeId, Node> {
     let machines_max = if random.random_ratio(1, 5) { 12 } else { 6 };
     let disks_max = if random.random_ratio(1, 5) { 8 } else { 3 };
     let terabytes_max = if random.random_ratio(1, 3) { 2 } else { 8 };

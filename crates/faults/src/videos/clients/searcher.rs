@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use rand::Rng;
+use rand::RngExt;
 use triton_api::{
     Page,
     rest::video::{Video, VideoState, route},

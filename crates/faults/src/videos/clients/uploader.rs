@@ -3,7 +3,7 @@
 use std::{sync::Arc, time::Duration};
 
 use bytes::Bytes;
-use rand::Rng;
+use rand::RngExt;
 use triton_api::{BlobHash, rest::video::route};
 
 use crate::{

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use m3u8_rs::Playlist;
-use rand::{Rng, rngs::StdRng, seq::IndexedRandom};
+use rand::{RngExt, rngs::StdRng, seq::IndexedRandom};
 use triton_api::{
     Page, VideoId,
     rest::video::{Video, VideoState, route},

@@ -241,5 +241,5 @@ impl SyncStatus {
 }
 
 fn lag(state: &State) -> Duration {
-    state.behind_since.map(|since| since.elapsed()).unwrap_or_default()
+    state.behind_since.map_or_default(|since| since.elapsed())
 }

@@ -71,7 +71,7 @@ impl CaptionIndex {
         let rows = rows.bind(DETAILS_AT_ONCE).fetch_all(&index.readers).await.during("looking for titles to index");
         let mut texts = Vec::new();
         for row in self.checked(&index, rows).await? {
-            let details = decode_row::<VideoRecord>(&row).map(|(_, video)| details(&video.value)).unwrap_or_default();
+            let details = decode_row::<VideoRecord>(&row).map_or_default(|(_, video)| details(&video.value));
             let sentences = details.map(|text| Sentence { start_ms: 0, end_ms: 0, text });
             texts.push(CaptionText::prepare(row.get(3), row.get(4), &sentences, false));
             tokio::task::yield_now().await;

@@ -78,7 +78,7 @@ async fn row_of(connection: &mut SqliteConnection, id: DiscussionId) -> Result<i
 }
 
 fn collection_column(id: DiscussionId) -> String {
-    id.collection_id.map(|id| id.to_string()).unwrap_or_default()
+    id.collection_id.map_or_default(|id| id.to_string())
 }
 
 fn comment_id(key: &RecordKey) -> Option<CommentId> {

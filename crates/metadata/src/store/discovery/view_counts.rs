@@ -30,7 +30,7 @@ pub(in crate::store) async fn put(
     key: &RecordKey,
     json: &str,
 ) -> Result<(), StoreError> {
-    let periods = serde_json::from_str(json).map(|Deflated(Counters { periods })| periods).unwrap_or_default();
+    let periods = serde_json::from_str(json).map_or_default(|Deflated(Counters { periods })| periods);
     let views = periods.into_values().map(|(views, _)| views).fold(0, u64::saturating_add);
     let statements = ["INSERT OR REPLACE INTO video_views (id, views) VALUES (?1, ?2)", COPY];
     run(connection, statements, key, i64::try_from(views).unwrap_or(i64::MAX)).await

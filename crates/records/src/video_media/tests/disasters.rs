@@ -5,7 +5,7 @@ use std::{
     time::Duration,
 };
 
-use rand::{Rng as _, seq::IndexedRandom as _};
+use rand::{RngExt as _, seq::IndexedRandom as _};
 use triton_api::{BlobHash, Generation, VideoId, rest::storage::InventoryEntry};
 
 use super::{

@@ -1,6 +1,6 @@
 //! People who write with the times of a version that may no longer play.
 
-use rand::Rng as _;
+use rand::RngExt as _;
 use triton_api::{Generation, VideoId};
 
 use super::world::{PART_MS, WHOLE, World, parts, word};

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use rand::{Rng as _, seq::IndexedRandom as _};
+use rand::{RngExt as _, seq::IndexedRandom as _};
 use serde_json::json;
 use triton_api::{
     Generation, VideoId,

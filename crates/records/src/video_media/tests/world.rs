@@ -6,7 +6,7 @@ use std::{
 };
 
 use jiff::Timestamp;
-use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 use triton_api::{Generation, VideoId, rest::editing::TimeRange};
 
 use super::{disasters::Saved, kind, open_pages::OpenPage, steps::Outcome};

@@ -11,7 +11,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 
 use super::super::scripted::{Event, FileNumber};
 

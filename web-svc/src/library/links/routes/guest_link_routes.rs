@@ -137,7 +137,7 @@ pub(super) async fn open(
     headers: HeaderMap,
     body: Option<Json<GuestRequest>>,
 ) -> Result<(Extension<Unaudited>, Json<SharedCollection>), ApiError> {
-    let GuestRequest { password, cursor } = body.map(|Json(body)| body).unwrap_or_default();
+    let GuestRequest { password, cursor } = body.map_or_default(|Json(body)| body);
     let (collection, link) = open_collection(&app, &token, |collection, _| &collection.links).await?;
     check_password(&app, client, &link, password.as_deref()).await?;
     let filter = EntryListing { language: language(&headers), link: Some(link.id), ..EntryListing::default() };

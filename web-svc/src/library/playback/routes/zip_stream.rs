@@ -159,8 +159,8 @@ impl Names {
         let is_extension =
             |text: &&str| (1..=5).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_alphanumeric());
         let extension = file.name.rsplit_once('.').map(|(_, extension)| extension).filter(is_extension);
-        let extension = extension.map(|extension| format!(".{extension}")).unwrap_or_default();
-        let number = self.digits.map(|digits| format!("{:0digits$} ", self.taken.len() + 1)).unwrap_or_default();
+        let extension = extension.map_or_default(|extension| format!(".{extension}"));
+        let number = self.digits.map_or_default(|digits| format!("{:0digits$} ", self.taken.len() + 1));
         let stem = format!("{number}{}", plain_name(&title_with_origin(video)));
         let (mut name, mut copy) = (format!("{stem}{extension}"), 1);
         while !self.taken.insert(name.to_lowercase()) {

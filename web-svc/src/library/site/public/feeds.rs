@@ -141,14 +141,14 @@ fn item(
     let (id, title, origin) = (video.id, text(&video.title), text(origin));
     // Readers take a description for HTML.
     let description = text(&text(&video.description).replace('\n', "<br>"));
-    let date = rfc2822::to_string(&video.published_at(home).to_zoned(TimeZone::UTC)).unwrap_or_default();
+    let date = rfc2822::to_string(&video.published_at(home).to_zoned_datetime(TimeZone::UTC)).unwrap_or_default();
     let author = element("dc:creator", channel.map(|channel| channel.name.as_str()));
     let published = video.published.as_ref().filter(|_| !video.is_on_air());
     let duration =
         element("itunes:duration", published.map(|one| one.duration_ms.div_ceil(1000).to_string()).as_deref());
     // The addresses in a feed have no grant, which a loan needs.
     let poster = video.poster_path().filter(|_| is_visible(&Identity::ANYBODY, video, home, now));
-    let poster = poster.map(|path| format!(r#"<media:thumbnail url="{origin}{}"/>"#, text(&path))).unwrap_or_default();
+    let poster = poster.map_or_default(|path| format!(r#"<media:thumbnail url="{origin}{}"/>"#, text(&path)));
     let episode = Episode::of(video).filter(|_| may_download(&Identity::ANYBODY, video, home, now));
     let file = episode.map_or_else(String::new, |episode| {
         let path = EPISODE.replace("{id}", &id.to_string()).replace("{file}", &episode.name);

@@ -21,7 +21,7 @@ fn text(text: &str) -> String {
 
 /// An XML element with a text, or nothing.
 fn element(name: &str, content: Option<&str>) -> String {
-    content.map(|content| format!("<{name}>{}</{name}>", text(content))).unwrap_or_default()
+    content.map_or_default(|content| format!("<{name}>{}</{name}>", text(content)))
 }
 
 /// The beginning of a text on one line, with at most this many characters.

@@ -17,7 +17,7 @@ pub(super) fn of(site: &Site, subject: Option<&Subject>) -> String {
     links.extend(site.legal_url.as_ref().map(|url| link(url, "Legal notice")));
     format!(
         "{}<p>{} needs JavaScript to play videos. Turn it on and reload the page.</p><nav>{}</nav>",
-        subject.map(|subject| article(site, subject)).unwrap_or_default(),
+        subject.map_or_default(|subject| article(site, subject)),
         text(&site.name),
         links.join(" · ")
     )

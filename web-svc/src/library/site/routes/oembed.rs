@@ -134,7 +134,7 @@ pub(super) async fn oembed(
     let address = |path: &str| page_address(app.public_url.as_deref(), &headers, path);
     let size = published.map_or(SIZE_DEFAULT, |published| (published.width, published.height));
     let (width, height) = fitted(size, query.maxwidth, query.maxheight);
-    let parameters = player_query(&query.url).map(|pairs| format!("?{pairs}")).unwrap_or_default();
+    let parameters = player_query(&query.url).map_or_default(|pairs| format!("?{pairs}"));
     let (poster, thumbnail) = thumbnail.unzip();
     let mut response = Json(Oembed {
         kind: "video",

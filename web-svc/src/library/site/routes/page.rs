@@ -42,7 +42,7 @@ pub(crate) async fn page(State(app): State<Library>, parts: Parts) -> Response {
         return StatusCode::NOT_FOUND.into_response();
     }
     if let Some(clean) = without_punctuation(uri.path()) {
-        let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
+        let query = uri.query().map_or_default(|query| format!("?{query}"));
         return Redirect::temporary(&format!("{clean}{query}")).into_response();
     }
     match site::web_app::file(&app.store, path).await {
@@ -142,10 +142,9 @@ async fn frames_of_course(app: &Library, path: &str) -> Result<Option<Vec<String
 
 /// Allows browsers to load resources only from this service, and media also from its cache.
 fn source_policy(app: &Library) -> String {
-    let cache = app.media_url.as_ref().map(|url| format!(" {url}")).unwrap_or_default();
+    let cache = app.media_url.as_ref().map_or_default(|url| format!(" {url}"));
     let inline = (app.page_files)(INLINE_SCRIPT)
-        .map(|script| format!(" 'sha256-{}'", STANDARD.encode(script.metadata.sha256_hash())))
-        .unwrap_or_default();
+        .map_or_default(|script| format!(" 'sha256-{}'", STANDARD.encode(script.metadata.sha256_hash())));
     format!(
         "default-src 'self'; img-src 'self' data: blob:; media-src 'self' blob:{cache}; connect-src 'self'{cache}; \
          script-src 'self'{inline}; style-src 'self' 'unsafe-inline'; worker-src 'self' blob:; base-uri 'self'; \

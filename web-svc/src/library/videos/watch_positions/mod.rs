@@ -110,7 +110,7 @@ pub(crate) async fn with_added(
 ) -> Result<Change, JournalError> {
     let stored = store.get::<HistoryRecord>(&key).await.map_err(JournalError::Unavailable)?;
     let expect = Expect::unchanged(stored.as_ref());
-    let mut history = stored.map(|stored| stored.value).unwrap_or_default();
+    let mut history = stored.map_or_default(|stored| stored.value);
     history.merge(positions);
     let watched = history.positions.iter().map(|(id, _)| *id).collect();
     let surplus = surplus(store, watched, POSITIONS_MAX).await.map_err(JournalError::Unavailable)?;
@@ -148,7 +148,7 @@ pub(crate) async fn find(app: &Library, person: UserId, video: &VideoRecord) -> 
 }
 
 async fn history(store: &Store, person: UserId) -> Result<HistoryRecord, StoreError> {
-    Ok(readable(store.get(&RecordKey::history(person)).await)?.map(|history| history.value).unwrap_or_default())
+    Ok(readable(store.get(&RecordKey::history(person)).await)?.map_or_default(|history| history.value))
 }
 
 /// Ignores a record in an unknown form, from an import or a newer version. It must not keep the person from watching.

@@ -233,7 +233,7 @@ impl Acme {
             let key = key(&self.directory, &self.name);
             let stored = self.store.get::<AcmeRecord>(&key).await?;
             let expect = Expect::unchanged(stored.as_ref());
-            let mut record = stored.map(|stored| stored.value).unwrap_or_default();
+            let mut record = stored.map_or_default(|stored| stored.value);
             let Some(result) = edit(&mut record) else { return Ok((None, None)) };
             Ok((Some(result), Some(Change::new().put(key, expect, &record)?)))
         })

@@ -35,7 +35,7 @@ pub(super) async fn packing(
         change = change.put(plan_key, Expect::At(plan.revision), &plan.value)?;
     }
     let expect = Expect::unchanged(packed.as_ref());
-    let mut renditions = packed.map(|packed| packed.value.0).unwrap_or_default();
+    let mut renditions = packed.map_or_default(|packed| packed.value.0);
     renditions.merge(tracks.into_iter().map(|(_, track)| track.value));
     change.put(renditions_key, expect, &Deflated(renditions)).map(Some)
 }

@@ -142,8 +142,8 @@ async fn note_failure(
         (false, true) => "is not sent until the learner watches again",
         (false, false) => "waits",
     };
-    let course = app.store.collection(grade.collection).await?.map(|course| course.value.title).unwrap_or_default();
-    let video = app.store.video(grade.video).await?.map(|video| video.value.title).unwrap_or_default();
+    let course = app.store.collection(grade.collection).await?.map_or_default(|course| course.value.title);
+    let video = app.store.video(grade.video).await?.map_or_default(|video| video.value.title);
     let name = &user.display_name;
     let cause = likely_cause(error);
     let detail = format!("The grade of {name} for “{video}” in “{course}” {fate}, because {error}.{cause}");

@@ -86,7 +86,7 @@ impl<'a> Table<'a> {
                 _ if person.finished_all => "finished",
                 _ => "begun",
             };
-            let end = [status.to_owned(), person.finished_at.map(|time| time.to_string()).unwrap_or_default()];
+            let end = [status.to_owned(), person.finished_at.map_or_default(|time| time.to_string())];
             person_cells(&person).into_iter().chain(end).chain(video_cells(&person.videos, videos)).collect::<Vec<_>>()
         });
         let mut table = Self::new("attendance", &PERSON_HEADINGS, missing.chain(begun));

@@ -1,4 +1,4 @@
-use rand::{Rng as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _, seq::SliceRandom as _};
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _, seq::SliceRandom as _};
 
 use super::*;
 
@@ -157,7 +157,7 @@ fn every_form_of_a_table_gives_the_same_people() {
             let index = rng.random_range(0..file.len());
             file[index] = *[b'"', b'\n', b',', 0, 0xff, rng.random()].choose(rng).unwrap();
         }
-        let rows = read(&file, jiff::Timestamp::now()).map(|file| file.rows).unwrap_or_default();
+        let rows = read(&file, jiff::Timestamp::now()).map_or_default(|file| file.rows);
         assert!(rows.iter().flatten().all(|row| !row.name.is_empty()), "seed {seed}");
     }
 }

@@ -37,7 +37,7 @@ pub(crate) async fn start(
     Authorized { permit, .. }: Authorized<Manage>,
     request: Option<Json<NewTranscription>>,
 ) -> Result<(StatusCode, Json<Transcription>), ApiError> {
-    let request = request.map(|Json(request)| request).unwrap_or_default();
+    let request = request.map_or_default(|Json(request)| request);
     Ok((StatusCode::ACCEPTED, Json(transcription::start(&app, &permit, request).await?)))
 }
 
