@@ -17,6 +17,14 @@ const LOG_TAIL_LINES: usize = 40;
 /// Interval for checking if a child has ended.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
+/// Returns the directory with the programs of this build, such as `target/debug`.
+pub fn programs_dir() -> PathBuf {
+    let this = std::env::current_exe().unwrap();
+    // Cargo keeps tests in subdirectories, whose layout changes between its versions.
+    let locked = this.ancestors().find(|dir| dir.join(".cargo-lock").exists());
+    locked.or(this.parent()).unwrap().to_owned()
+}
+
 /// A command that can be started several times.
 #[derive(Debug, Clone)]
 pub struct Program {
@@ -34,12 +42,8 @@ impl Program {
     /// If the binary does not exist. Cargo builds a package's own binaries for its tests, but not those of
     /// other packages.
     pub fn ours(name: &str, log: impl Into<PathBuf>) -> Self {
-        let test = std::env::current_exe().unwrap();
-        // target/debug/deps/test-1234, or target/debug/name if this is not a test.
-        let candidates = test.ancestors().skip(1).take(2).map(|dir| dir.join(name));
-        let path = candidates.clone().find(|path| path.is_file()).unwrap_or_else(|| {
-            panic!("{name} is not built ({:?}): run `cargo build -p {name}` first", candidates.collect::<Vec<_>>())
-        });
+        let path = programs_dir().join(name);
+        assert!(path.is_file(), "{} is not built: run `cargo build --bin {name}` first", path.display());
         Self::at(path, log)
     }
 

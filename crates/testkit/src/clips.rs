@@ -56,7 +56,7 @@ fn encoded_clip(dir: &Path, name: &str, seconds: u32, size: &str, options: &str)
 }
 
 /// Lets ffmpeg write one file. Unless the arguments name another file in its directory, the result stays beside the
-/// test programs, and later calls with the same arguments and extension copy it.
+/// programs, and later calls with the same arguments and extension copy it.
 ///
 /// # Panics
 ///
@@ -67,7 +67,7 @@ pub fn generate(file: &Path, arguments: &[&str]) {
         return encode(file, arguments);
     }
     let origin = format!("{:?} {arguments:?}", ffmpeg_changed_at());
-    let cache = std::env::current_exe().unwrap().with_file_name("clips");
+    let cache = crate::programs_dir().join("clips");
     let name = Path::new(blake3::hash(origin.as_bytes()).to_hex().as_str())
         .with_extension(file.extension().unwrap_or_default());
     let cached = cache.join(&name);

@@ -28,7 +28,7 @@ mod untested;
 mod wait;
 mod web_service;
 
-pub use child_process::{Process, Program};
+pub use child_process::{Process, Program, programs_dir};
 pub use etcd_certificates::EtcdCertificates;
 pub use etcd_server::{Etcd, EtcdOptions};
 pub use gateway::{EtcdGateway, EtcdStatus};

@@ -63,9 +63,8 @@ impl PersistentService {
 
     /// Runs `tritonctl`. Returns its output, and true if it succeeded.
     pub(crate) fn ctl(&self, arguments: &[&str]) -> (bool, String) {
-        let path = std::env::current_exe().unwrap();
-        let path = path.ancestors().skip(1).take(2).map(|dir| dir.join("tritonctl")).find(|path| path.is_file());
-        let path = path.expect("tritonctl is not built: run `cargo build -p admin-cli` first");
+        let path = triton_testkit::programs_dir().join("tritonctl");
+        assert!(path.is_file(), "tritonctl is not built: run `cargo build -p admin-cli` first");
         let output = Command::new(path).args(arguments).args(["--server", &self.origin]).output().unwrap();
         let text = [output.stdout, output.stderr].concat();
         (output.status.success(), String::from_utf8(text).unwrap())
