@@ -94,6 +94,22 @@ export async function changeTimes(address, crop) {
   return [...stderr.matchAll(/pts_time:([\d.]+)/g)].map(([, time]) => Number(time));
 }
 
+/** Playwright emulates the focus in every tab, which keeps it visible. Only the connection that does so can turn it off. */
+async function connectWithRealFocus(address) {
+  const socket = new WebSocket(address);
+  await once(socket, 'open');
+  const transport = {
+    send(message) {
+      const isAboutFocus = message.method === 'Emulation.setFocusEmulationEnabled';
+      socket.send(JSON.stringify(isAboutFocus ? { ...message, params: { enabled: false } } : message));
+    },
+    close: () => socket.close(),
+  };
+  socket.addEventListener('message', ({ data }) => transport.onmessage?.(JSON.parse(data)));
+  socket.addEventListener('close', () => transport.onclose?.());
+  return transport;
+}
+
 /** Playwright's own browsers pretend that every tab is visible, and never slow down their timers. This one does neither. */
 export async function openPlainBrowser() {
   const profile = await mkdtemp(path.join(tmpdir(), 'triton-browser-'));
@@ -106,7 +122,7 @@ export async function openPlainBrowser() {
     if (address) break;
   }
   child.stderr.resume();
-  const browser = await chromium.connectOverCDP(address, { noDefaults: true });
+  const browser = await chromium.connectOverCDP(await connectWithRealFocus(address), { noDefaults: true });
   const [context] = browser.contexts();
   await shrinkDevices(context.pages()[0]);
   return {
