@@ -2,10 +2,11 @@
 # `make compose-up`, or with the commands in docs/run/cluster.md. They build each image only once, because some versions of
 # Docker fail if several services build the same image at the same time. The proxy is published, by default on
 # 127.0.0.1:8080 (TRITON_PUBLISH). It speaks only HTTP, so encoders send to web-1 on 127.0.0.1:1935 (TRITON_RTMP_PUBLISH).
-# The Dockerfiles in deploy/ build all images from one Debian image, BASE_IMAGE.
+# The Dockerfiles in deploy/ build all images from one Debian image, BASE_IMAGE. The compiler comes from RUST_IMAGE.
 
 x-build-args: &build-args
   BASE_IMAGE: ${BASE_IMAGE:-debian:trixie-slim}
+  RUST_IMAGE: ${RUST_IMAGE:-rust:1.100-slim}
   PACKAGES_OF: ${PACKAGES_OF:-}
   TRITON_BUILD_COMMIT: ${TRITON_BUILD_COMMIT:-}
 

@@ -2,7 +2,6 @@
 # The sources are one Debian image, Debian's packages, the compiler of Rust's image, crates.io and npm. BuildKit is optional: without
 # it, Docker builds every stage before the target, so the quick ones come first.
 ARG BASE_IMAGE=debian:trixie-slim
-# scripts/images.sh reads this line.
 ARG RUST_IMAGE=rust:1.100-slim
 
 # Copies the whole workspace, because a list of crates would soon be out of date. Files that do not affect the programs are in

@@ -17,6 +17,7 @@ else
   # Each week, the image gets the security updates of Debian.
   docker build --file deploy/services.Dockerfile --target all-in-one --tag "tritontube/all-in-one:$TRITON_TAG" \
     --build-arg "BASE_IMAGE=${BASE_IMAGE:-debian:trixie-slim}" --build-arg "PACKAGES_OF=${PACKAGES_OF:-$(date +%G-%V)}" \
+    --build-arg "RUST_IMAGE=${RUST_IMAGE:-rust:1.100-slim}" \
     --build-arg "TRITON_BUILD_COMMIT=${TRITON_BUILD_COMMIT:-$(git --git-dir .git rev-parse --verify HEAD 2>/dev/null || true)}" .
 fi
 echo "The image is tritontube/all-in-one:$TRITON_TAG. docs/run/install.md explains how to run it."

@@ -53,6 +53,14 @@ node_is_new_enough() {
   [ "${version%%.*}" -ge "$NODE_OLDEST" ]
 }
 
+rust_oldest() { sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml; }
+
+rust_is_new_enough() {
+  local version
+  version=$(rustc --version | cut -d ' ' -f 2) || return 1
+  printf '%s\n' "$(rust_oldest)" "$version" | sort --version-sort --check=quiet
+}
+
 # Succeeds if Compose works, as a part of `docker` or as the older program.
 has_compose() { docker compose version >/dev/null 2>&1 || docker-compose version >/dev/null 2>&1; }
 

@@ -5,6 +5,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 BASE_IMAGE="${BASE_IMAGE:-debian:trixie-slim}"
+RUST_IMAGE="${RUST_IMAGE:-rust:1.100-slim}"
 # The time limit for a download from a registry, in seconds.
 readonly PULL_SECONDS=120
 readonly CA_BUNDLE=/etc/ssl/certs/ca-certificates.crt
@@ -64,15 +65,14 @@ make_base_image() {
   tar -C "$root/rootfs" -c . | docker import --change 'CMD ["bash"]' - "$BASE_IMAGE"
 }
 
+# The image is large, so its download may exceed the time limit. If this machine's Rust cannot replace it, the build
+# downloads it without a limit.
 rust_image() {
-  local image
-  image=$(sed -n 's/^ARG RUST_IMAGE=//p' deploy/services.Dockerfile)
-  if docker image inspect "$image" >/dev/null 2>&1; then return 0; fi
-  if timeout "$PULL_SECONDS" docker pull "$image"; then return 0; fi
-  [[ "$(rustc --version 2>/dev/null)" =~ ^rustc\ ([0-9]+\.[0-9]+) && "$image" == "rust:${BASH_REMATCH[1]}-"* ]] ||
-    fail "no registry has $image, and making it needs that version of Rust from https://rustup.rs"
-  say "Making $image from the Rust of this machine: no registry has it"
-  docker build --quiet --tag "$image" --file - "$(rustc --print sysroot)" <<DOCKERFILE
+  if docker image inspect "$RUST_IMAGE" >/dev/null 2>&1; then return 0; fi
+  [[ "$RUST_IMAGE" == rust:* && "$(uname -s)" == Linux ]] && command -v rustup >/dev/null && rust_is_new_enough || return 0
+  if timeout "$PULL_SECONDS" docker pull "$RUST_IMAGE"; then return 0; fi
+  say "Making $RUST_IMAGE from the Rust of this machine: no registry has delivered it"
+  docker build --quiet --tag "$RUST_IMAGE" --file - "$(rustc --print sysroot)" <<DOCKERFILE
 FROM $BASE_IMAGE
 COPY bin /usr/local/rust/bin
 COPY lib /usr/local/rust/lib

@@ -20,8 +20,6 @@
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 
 readonly NODE_FALLBACK=26.15.1
-RUST_OLDEST=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
-readonly RUST_OLDEST
 # web-svc/src/ingest/speech/published.rs pins the same commits.
 readonly TINY_MODEL=openai/whisper-tiny/resolve/169d4a4341b33bc18d8881c4b69c2e104e1cc0af
 readonly TINY_WEIGHTS_SHA256=7ebd0e69e78190ffe1438491fa05cc1f5c1aa3a4c4db3bc1723adbb551ea2395
@@ -169,20 +167,14 @@ install_node() {
   "$NODE_PREFIX/node_modules/.bin/node" --version
 }
 
-rust_is_new_enough() {
-  local version
-  version=$(rustc --version | cut -d ' ' -f 2) || return 1
-  printf '%s\n' "$RUST_OLDEST" "$version" | sort --version-sort --check=quiet
-}
-
 # Cargo would refuse an older compiler only after everything else has been installed.
 update_rust() {
   if rust_is_new_enough; then return 0; fi
   if command -v rustup >/dev/null; then
-    say "Updating Rust to $RUST_OLDEST or newer"
+    say "Updating Rust to $(rust_oldest) or newer"
     rustup update stable
   fi
-  rust_is_new_enough || fail "Rust $RUST_OLDEST or newer is needed: install it from https://rustup.rs"
+  rust_is_new_enough || fail "Rust $(rust_oldest) or newer is needed: install it from https://rustup.rs"
 }
 
 install_nextest() {
