@@ -24,9 +24,11 @@ use super::{
 const BUFFER: Duration = Duration::from_secs(90);
 const LIVE_LEAD: Duration = Duration::from_millis(1500);
 const LIVE_MARGIN_MAX: Duration = Duration::from_secs(4);
-const LIVE_RESERVE: Duration = Duration::from_millis(400);
+const LIVE_RESERVE: Duration = Duration::from_millis(300);
+const LIVE_TOLERANCE: Duration = Duration::from_millis(100);
 const CACHE_WAIT: Duration = Duration::from_millis(500);
 const RECENT_SEGMENTS: usize = 19;
+const DELIVERIES_MIN: usize = 3;
 const MANIFEST_PAUSE: Duration = Duration::from_millis(400);
 const RETRY_PAUSE: Duration = Duration::from_millis(300);
 const BUSY_PAUSE: Duration = Duration::from_secs(5);
@@ -75,15 +77,23 @@ struct Player {
 }
 
 impl Player {
-    /// Plays faster while all recent segments had time to spare, as the page does.
-    fn catch_up(&mut self, cache_wait: Duration) {
+    /// Changes the speed until the slowest recent segment would have left the reserve, as the page does.
+    fn correct(&mut self, cache_wait: Duration) {
         self.reserves.push_back((self.due - LIVE_SEGMENT).saturating_duration_since(Instant::now()));
         self.reserves.drain(..self.reserves.len().saturating_sub(RECENT_SEGMENTS));
-        let gain = LIVE_SEGMENT / 10;
-        let could_wait = self.reserves.iter().any(|reserve| *reserve > LIVE_RESERVE + cache_wait);
-        if self.reserves.len() >= 3 && could_wait && self.reserves.iter().all(|reserve| *reserve > LIVE_RESERVE) {
+        if self.reserves.len() < DELIVERIES_MIN {
+            return;
+        }
+        let after_wait = self.reserves.iter().max().map_or_default(|most| most.saturating_sub(cache_wait));
+        let least = self.reserves.iter().copied().fold(after_wait, Duration::min);
+        if least > LIVE_RESERVE + LIVE_TOLERANCE {
+            let gain = LIVE_SEGMENT / 10;
             self.due -= gain;
             self.reserves.iter_mut().for_each(|reserve| *reserve -= gain);
+        } else if least + LIVE_TOLERANCE < LIVE_RESERVE {
+            let loss = LIVE_SEGMENT / 20;
+            self.due += loss;
+            self.reserves.iter_mut().for_each(|reserve| *reserve += loss);
         }
     }
 }
@@ -173,7 +183,7 @@ impl Pupil {
         let load = async {
             while edge.wait_for(|edge| *edge >= player.next).await.is_ok() {
                 self.load_next(player, LIVE_SEGMENT).await;
-                player.catch_up(self.cache_wait());
+                player.correct(self.cache_wait());
             }
         };
         join!(self.follow_manifest(dash, listed), load);
