@@ -10,9 +10,10 @@ pub(super) const AUDIENCE: Topic = Topic {
     method: "One thread beside the service sends the requests of the watch page for all pupils, with HTTP/1.1 on \
              loopback. Each second, 50 pupils sign in and open a video of their course. Then all watch for a minute, \
              and report their attendance. The video has 64x36 pixels. The discussion has 20 comments, and gets \
-             another one every 20 s. A segment is late if the player would stop for it. Rates leave out the arrivals. \
-             In the overloaded broadcast, 1,400 people arrive at ten a second. Loopback has no limit per address, so \
-             the tests with 5,000 and 2,000 viewers get 12,288 connections in all, as one address does with 2 GiB.",
+             another one every 20 s. A segment is late if it arrives after its time to play. Browsers stop slightly \
+             earlier. Rates leave out the arrivals. In the overloaded broadcast, 1,400 people arrive at ten a second. \
+             Loopback has no limit per address, so the tests with 5,000 and 2,000 viewers get 12,288 connections in \
+             all, as one address does with 2 GiB.",
     bound_heading: "Goal",
     goals: &[
         figure("lesson-viewers", "lesson for 5,000: viewers whose playback starts", AtLeast(5000.0), unit::VIEWERS),
