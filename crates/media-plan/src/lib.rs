@@ -15,7 +15,7 @@ pub use file_names::{DOWNLOAD_HEAD_FILE, DOWNLOAD_PARTS_FILE, INIT_FILE, segment
 pub use live::{LIVE_AUDIO_BPS, LiveFormat, PLACE_BOX, Place};
 pub use manifests::frame_place::FramePlace;
 pub use manifests::language_code::{bcp47, titled_variant};
-pub use manifests::live_manifests::LiveEdge;
+pub use manifests::live_manifests::{LiveEdge, LiveHints};
 pub use manifests::presentation::{
     AudioRendition, Bandwidth, Growth, Presentation, SegmentInfo, Track, VideoRendition,
 };

@@ -72,7 +72,7 @@ pub use sound::whole_track::SoundVerdict;
 pub use triton_media_plan::{
     AudioPlan, AudioRendition, AudioTrack, Bandwidth, Chunk, Colour, CutError, CutPlan, DOWNLOAD_HEAD_FILE,
     DOWNLOAD_PARTS_FILE, Demuxer, Discontinuity, EarlyPiece, EarlyTrack, FramePlace, FrameRate, Gamut, Grid, Growth,
-    HeldFrame, INIT_FILE, InvalidRenditionName, LiveEdge, Mending, Plan, Presentation, RenditionName, Rung,
+    HeldFrame, INIT_FILE, InvalidRenditionName, LiveEdge, LiveHints, Mending, Plan, Presentation, RenditionName, Rung,
     SegmentInfo, Sides, Sight, SourceInfo, TextRendition, TextTrack, Timestamp, Track, Tuning, UnknownFrameRate,
     VideoRendition, VideoStream, ladder, segment_file, segment_number,
 };

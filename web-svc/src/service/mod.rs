@@ -52,6 +52,7 @@ use self::{
     work_dir::WorkDir,
 };
 use crate::{
+    base::http::admission::Admission,
     config::{Config, Role, RtmpAddresses},
     ingest::{
         Ingest,
@@ -86,6 +87,7 @@ pub struct Running {
     tasks: TaskTracker,
     node: Option<Node>,
     is_on_nodes: bool,
+    admission: Admission,
     captions: CaptionIndex,
     metadata: Metadata,
     _work_dir: WorkDir,
@@ -169,6 +171,7 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
     }
     let readiness = readiness(&metadata, &app.ring, &cluster);
     let service = choose_service(config, &listeners, secret, readiness, &app, &cluster).await;
+    let admission = app.admission.clone();
     let captions = app.captions.clone();
     rtmp.spawn(&tasks, &app, &config.proxies.trusted());
     spawn_tasks(&tasks, config, &app, cluster, metadata.resignation());
@@ -186,6 +189,7 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
         tasks,
         node,
         is_on_nodes,
+        admission,
         captions,
         metadata,
         _work_dir: work_dir,
@@ -359,6 +363,11 @@ impl Running {
     /// The address on which the service receives RTMPS.
     pub fn rtmps_address(&self) -> Option<SocketAddr> {
         self.rtmp_addresses.encrypted
+    }
+
+    /// The service's view of its load.
+    pub fn admission(&self) -> &Admission {
+        &self.admission
     }
 
     /// The records of the service.

@@ -1,7 +1,7 @@
 //! One signed-in viewer, with the requests of the watch page. It decodes nothing.
 
 use std::{
-    cell::RefCell,
+    cell::{Cell, RefCell},
     collections::{BTreeMap, VecDeque},
     rc::Rc,
     time::Duration,
@@ -25,9 +25,12 @@ const BUFFER: Duration = Duration::from_secs(90);
 const LIVE_LEAD: Duration = Duration::from_millis(1500);
 const LIVE_MARGIN_MAX: Duration = Duration::from_secs(4);
 const LIVE_RESERVE: Duration = Duration::from_millis(300);
+const BUSY_RESERVE: Duration = Duration::from_millis(700);
 const LIVE_TOLERANCE: Duration = Duration::from_millis(100);
 const CACHE_WAIT: Duration = Duration::from_millis(500);
 const RECENT_SEGMENTS: usize = 19;
+const BUSY_MEMORY: Duration = Duration::from_secs(20);
+const SETTLING: Duration = Duration::from_secs(2);
 const DELIVERIES_MIN: usize = 3;
 const MANIFEST_PAUSE: Duration = Duration::from_millis(400);
 const RETRY_PAUSE: Duration = Duration::from_millis(300);
@@ -77,8 +80,8 @@ struct Player {
 }
 
 impl Player {
-    /// Changes the speed until the slowest recent segment would have left the reserve, as the page does.
-    fn correct(&mut self, cache_wait: Duration) {
+    /// Changes the speed until the slowest recent segment would have left the `wanted` reserve, as the page does.
+    fn correct(&mut self, wanted: Duration, cache_wait: Duration) {
         self.reserves.push_back((self.due - LIVE_SEGMENT).saturating_duration_since(Instant::now()));
         self.reserves.drain(..self.reserves.len().saturating_sub(RECENT_SEGMENTS));
         if self.reserves.len() < DELIVERIES_MIN {
@@ -86,11 +89,11 @@ impl Player {
         }
         let after_wait = self.reserves.iter().max().map_or_default(|most| most.saturating_sub(cache_wait));
         let least = self.reserves.iter().copied().fold(after_wait, Duration::min);
-        if least > LIVE_RESERVE + LIVE_TOLERANCE {
+        if least > wanted + LIVE_TOLERANCE {
             let gain = LIVE_SEGMENT / 10;
             self.due -= gain;
             self.reserves.iter_mut().for_each(|reserve| *reserve -= gain);
-        } else if least + LIVE_TOLERANCE < LIVE_RESERVE {
+        } else if least + LIVE_TOLERANCE < wanted {
             let loss = LIVE_SEGMENT / 20;
             self.due += loss;
             self.reserves.iter_mut().for_each(|reserve| *reserve += loss);
@@ -180,20 +183,28 @@ impl Pupil {
 
     async fn follow_edge(&self, dash: &str, player: &mut Player) {
         let (listed, mut edge) = watch::channel(player.next - 1);
+        let busy_at = Cell::new(None::<Instant>);
+        let began = Instant::now();
         let load = async {
             while edge.wait_for(|edge| *edge >= player.next).await.is_ok() {
                 self.load_next(player, LIVE_SEGMENT).await;
-                player.correct(self.cache_wait());
+                let is_busy = busy_at.get().is_some_and(|at| at.elapsed() < BUSY_MEMORY);
+                if began.elapsed() > SETTLING {
+                    player.correct(if is_busy { BUSY_RESERVE } else { LIVE_RESERVE }, self.cache_wait());
+                }
             }
         };
-        join!(self.follow_manifest(dash, listed), load);
+        join!(self.follow_manifest(dash, listed, &busy_at), load);
     }
 
-    async fn follow_manifest(&self, dash: &str, listed: watch::Sender<u32>) {
+    async fn follow_manifest(&self, dash: &str, listed: watch::Sender<u32>, busy_at: &Cell<Option<Instant>>) {
         loop {
             let began = Instant::now();
             let path = format!("{dash}?broadcast&wait_for={}", *listed.borrow() + 1);
             let manifest = self.get("manifest", &path).await;
+            if manifest.as_ref().is_some_and(|manifest| manifest.text().contains("urn:tritontube:busy")) {
+                busy_at.set(Some(Instant::now()));
+            }
             if let Some(edge) = manifest.and_then(|manifest| edge_of(manifest.text())) {
                 listed.send_replace(edge);
             }

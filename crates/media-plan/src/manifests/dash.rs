@@ -9,7 +9,7 @@ use super::{
     presentation::{AudioRendition, Growth, Presentation, SegmentInfo, Track, VideoRendition},
     text_rendition::TextRendition,
 };
-use crate::LiveFormat;
+use crate::{LiveFormat, LiveHints};
 
 /// The id of the set of AV1 renditions. It lies above the ids of all audio tracks and below those of the captions.
 const EXTRA_SET_ID: usize = 50;
@@ -19,6 +19,8 @@ const UPDATE_SECONDS: f64 = 2.0;
 const ENCODED_SCHEME: &str = "urn:tritontube:encoded-seconds";
 /// Says that nothing arrives from the sender of a broadcast. The page reads it.
 const GAP_SCHEME: &str = "urn:tritontube:gap";
+/// Says that the segments of a broadcast may arrive unevenly. The page reads it.
+const BUSY_SCHEME: &str = "urn:tritontube:busy";
 /// The bit rate declared for captions. The attribute is required, but captions are tiny compared with video.
 const TEXT_BANDWIDTH_BPS: u64 = 1000;
 
@@ -47,8 +49,8 @@ struct Mpd {
     location: Option<String>,
     #[serde(rename = "Period")]
     period: Period,
-    #[serde(rename = "SupplementalProperty", skip_serializing_if = "Option::is_none")]
-    for_page: Option<Property>,
+    #[serde(rename = "SupplementalProperty")]
+    for_page: Vec<Property>,
     /// The time of the server. Players of a dynamic manifest compute from it which segments exist.
     #[serde(rename = "UTCTiming", skip_serializing_if = "Option::is_none")]
     clock: Option<Property>,
@@ -204,7 +206,7 @@ impl Presentation {
     }
 
     /// The manifest of a broadcast: every track has `count` segments like its only one.
-    pub(super) fn repeated_dash_manifest(&self, count: u32, is_in_gap: bool) -> String {
+    pub(super) fn repeated_dash_manifest(&self, count: u32, hints: LiveHints) -> String {
         let (mut mpd, seconds) = (self.mpd(), self.tracks().map(Track::seconds).fold(0.0, f64::max));
         let representations = mpd.period.adaptation_sets.iter_mut().flat_map(|set| &mut set.representations);
         for entry in representations.flat_map(|one| &mut one.template).flat_map(|one| &mut one.timeline.entries) {
@@ -216,7 +218,11 @@ impl Presentation {
             // Some players ignore an update that seems no newer than their manifest.
             mpd.published = Some(format!("{now:.3}"));
             mpd.location = Some(format!("manifest.mpd?{}", LiveFormat::DASH_QUERY));
-            mpd.for_page = is_in_gap.then(|| Property { scheme: GAP_SCHEME, value: "true".to_owned() });
+            for (scheme, applies) in [(GAP_SCHEME, hints.is_in_gap), (BUSY_SCHEME, hints.is_busy)] {
+                if applies {
+                    mpd.for_page.push(Property { scheme, value: "true".to_owned() });
+                }
+            }
         }
         mpd.text()
     }
@@ -253,7 +259,9 @@ impl Presentation {
             },
             for_page: self
                 .encoded
-                .map(|length| Property { scheme: ENCODED_SCHEME, value: format!("{:.3}", length.as_secs_f64()) }),
+                .map(|length| Property { scheme: ENCODED_SCHEME, value: format!("{:.3}", length.as_secs_f64()) })
+                .into_iter()
+                .collect(),
             // The manifest itself contains the time, so players need no further request.
             clock: times.map(|(_, now)| Property { scheme: "urn:mpeg:dash:utc:direct:2014", value: instant(now) }),
         }

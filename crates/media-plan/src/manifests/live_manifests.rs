@@ -20,6 +20,15 @@ pub struct LiveEdge {
     pub is_over: bool,
 }
 
+/// Facts about a running broadcast that the DASH manifest passes to our page.
+#[derive(Debug, Clone, Copy)]
+pub struct LiveHints {
+    /// True if the last segment is a filler.
+    pub is_in_gap: bool,
+    /// True if the service is so busy that players should keep a larger reserve.
+    pub is_busy: bool,
+}
+
 impl LiveFormat {
     /// The query that keeps DASH players with the broadcast after the finished video has replaced it.
     pub const DASH_QUERY: &str = "broadcast";
@@ -56,10 +65,10 @@ impl LiveFormat {
         Presentation::new(generation, Growth::Complete, self.rungs.iter().enumerate().map(video).collect(), vec![audio])
     }
 
-    /// The MPEG-DASH manifest. `is_in_gap` is true if the last segment is a filler.
-    pub fn dash_manifest(&self, generation: Generation, edge: LiveEdge, is_in_gap: bool, now: Timestamp) -> String {
+    /// The MPEG-DASH manifest.
+    pub fn dash_manifest(&self, generation: Generation, edge: LiveEdge, hints: LiveHints, now: Timestamp) -> String {
         let growth = if edge.is_over { Growth::Complete } else { Growth::Growing { since: edge.started_at, now } };
-        Presentation { growth, ..self.presentation(generation) }.repeated_dash_manifest(edge.segments, is_in_gap)
+        Presentation { growth, ..self.presentation(generation) }.repeated_dash_manifest(edge.segments, hints)
     }
 
     /// The HLS media playlist, which is the same for all renditions. A delta update skips the older segments.

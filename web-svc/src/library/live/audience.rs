@@ -15,7 +15,7 @@ use bytes::Bytes;
 use moka::future::Cache;
 use tokio::time::{Instant, timeout};
 use triton_api::VideoId;
-use triton_media::{LiveEdge, live::LiveFormat, poster_size};
+use triton_media::{LiveEdge, LiveHints, live::LiveFormat, poster_size};
 use triton_records::BroadcastRecord;
 
 use super::{
@@ -119,8 +119,8 @@ impl Audience {
         let mut state = self.state.lock().await;
         state.manifest.take_if(|known| known.shown != shown || known.built_at.elapsed() > MANIFEST_AGE_MAX);
         let manifest = state.manifest.get_or_insert_with(|| {
-            let write =
-                |format: &LiveFormat| format.dash_manifest(BroadcastRecord::GENERATION, edge, is_in_gap, app.now());
+            let hints = LiveHints { is_in_gap, is_busy: app.admission.lock().is_busy };
+            let write = |format: &LiveFormat| format.dash_manifest(BroadcastRecord::GENERATION, edge, hints, app.now());
             let text = Bytes::from(broadcast.format.as_ref().map_or_default(write));
             Manifest { shown, built_at: Instant::now(), hash: blake3::hash(&text), text }
         });

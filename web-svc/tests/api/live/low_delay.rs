@@ -17,7 +17,7 @@ const FAR: u32 = 9999;
 /// A private broadcast that grows in real time.
 struct OnAir {
     _sender: Process,
-    _web: TestApp,
+    web: TestApp,
     people: People,
     room: Room,
     path: String,
@@ -27,7 +27,8 @@ struct OnAir {
 
 impl OnAir {
     async fn start() -> Self {
-        let web = TestApp::start(&[NO_ENCODING, &[&rtmp_argument()]].concat()).await;
+        // The service does not measure its load, so a test can set it.
+        let web = TestApp::start(&[NO_ENCODING, &[&rtmp_argument(), "--overload-delay-ms=0"]].concat()).await;
         let people = People::of(&web).await;
         let room = Room::of(&people.owner, json!({"title": "Hall"})).await;
         let sender = room.send("-re -stream_loop -1", &room.clip(4, "256:144", ""), "").await;
@@ -35,7 +36,7 @@ impl OnAir {
         let video = room.wait(&path, |video| video["playable"] == true).await;
         let folder = room.folder(&video, "144p").await;
         let dash = video["playback"]["dash"].as_str().unwrap().to_owned();
-        Self { _sender: sender, _web: web, people, room, path, playlist: format!("{folder}index.m3u8"), dash }
+        Self { _sender: sender, web, people, room, path, playlist: format!("{folder}index.m3u8"), dash }
     }
 
     async fn listed(&self, query: &str) -> usize {
@@ -45,6 +46,17 @@ impl OnAir {
     async fn wait_for_next_segment(&self) {
         let known = self.listed("").await;
         assert!(self.listed(&format!("?_HLS_msn={known}")).await > known);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn manifest_tells_players_while_the_service_is_busy() {
+    let live = OnAir::start().await;
+    for is_busy in [true, false] {
+        live.web.running().admission().lock().is_busy = is_busy;
+        live.wait_for_next_segment().await;
+        let manifest = live.room.text(&live.dash).await;
+        assert_eq!(manifest.contains(r#"schemeIdUri="urn:tritontube:busy""#), is_busy, "{manifest}");
     }
 }
 

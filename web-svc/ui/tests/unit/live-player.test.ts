@@ -100,6 +100,16 @@ describe('a live player', () => {
     expect(reserve_s(600)).toBeGreaterThan(0.15);
   });
 
+  it('keeps a larger reserve while the server says now and then that it is busy, and gives it up afterwards', () => {
+    for (let i = 0; i < 4; i += 1) {
+      edge.update(edge.listed_s, { isInGap: false, isBusy: true });
+      pass(10);
+    }
+    expect(reserve_s(50)).toBeGreaterThan(0.55);
+    pass(20);
+    expect(reserve_s(50)).toBeLessThan(0.45);
+  });
+
   it('jumps to the edge after a long stall', () => {
     edge.update(160);
     expect(lead_s()).toBeLessThan(2.5);
@@ -162,7 +172,7 @@ describe('a live player', () => {
   });
 
   it('reports a missing signal while the server repeats the last picture', () => {
-    edge.update(edge.listed_s + SEGMENT_S, true);
+    edge.update(edge.listed_s + SEGMENT_S, { isInGap: true, isBusy: false });
     vi.advanceTimersByTime(1000);
     expect(edge.interruption).toBe('signal');
     pass(2);

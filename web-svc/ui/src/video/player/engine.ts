@@ -11,7 +11,7 @@ import { EarlyPlayback } from './early/early-playback';
 import { failureOf, isAboutManifest, isAboutMissing, isAboutNetwork, isBusy, isInterrupted, isRecoverable, type Failure } from './network/failure';
 import { forgetFirstFiles } from './network/first-files';
 import { listed_s, openWholeLength } from './growing-manifest';
-import { configureLive, LIVE_TYPE } from './live/live-manifest';
+import { configureLive, LIVE_TYPE, type LiveHints } from './live/live-manifest';
 import { loadSegmentsFrom, noteCacheFailure, throughCache } from './network/media-cache';
 import { recoverFromOutages } from './network/weak-line';
 import { keepInitSegments } from './browsers/webkit-on-linux';
@@ -26,7 +26,7 @@ export interface EngineEvents {
   /** The browser allows playback only without sound. */
   onSilenced(): void;
   /** The length of a broadcast so far. It is infinite after the end. In a gap, it grows by still pictures. */
-  onListed(listed_s: number, isInGap?: boolean): void;
+  onListed(listed_s: number, hints?: LiveHints): void;
   /** Playback waits this long for a server that encodes too slowly. Null when it continues. */
   onWait(left_s: number | null): void;
 }

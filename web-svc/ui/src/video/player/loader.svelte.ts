@@ -101,7 +101,7 @@ export class Loader {
         onFailure: (failure) => void (this.#engine === engine && this.#fail(failure, media)),
         onBusy: () => void (this.#engine === engine && this.#queue(media)),
         onSilenced: () => (this.silenced = true),
-        onListed: (listed_s, isInGap) => this.edge.update(listed_s, isInGap),
+        onListed: (listed_s, hints) => this.edge.update(listed_s, hints),
         onWait: (left_s) => (this.wait_s = left_s),
       };
       const engine: Engine = running ?? new Engine(media, prepared, events);

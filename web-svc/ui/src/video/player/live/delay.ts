@@ -8,6 +8,8 @@ const START_LEAD_S = 1.5;
 const CACHE_WAIT_S = 0.5;
 /** The media that should be left when the next segment arrives. Browsers stop a little before the end of their buffer. */
 const RESERVE_S = 0.3;
+/** All viewers ask for a segment at once, so a busy server can suddenly be much later than in any recent delivery. */
+const BUSY_RESERVE_S = 0.7;
 /** The length of the shortest segments. */
 const NEEDED_MIN_S = 0.5;
 /** A segment that would have needed more is an interruption, against which no distance helps. */
@@ -49,6 +51,8 @@ export class Delay {
   #needed_s: number | null = null;
   /** The further distance after stalls. */
   #margin_s = 0;
+  /** The last time at which the server said that it is busy. */
+  #busy_ms = -Infinity;
 
   /** The position at which playback joins a broadcast of this length. */
   joinAt_s(listed_s: number): number {
@@ -77,6 +81,10 @@ export class Delay {
     this.#deliveries.push({ start_s, arrived_ms: now_ms });
   }
 
+  noteBusyServer(now_ms: number): void {
+    this.#busy_ms = now_ms;
+  }
+
   noteStall(began_ms: number, now_ms: number): void {
     if (now_ms - began_ms <= STALL_MAX_MS) this.#margin_s = Math.min(MARGIN_MAX_S, this.#margin_s + MARGIN_STEP_S);
   }
@@ -97,6 +105,7 @@ export class Delay {
       .filter((needed_s) => needed_s <= NEEDED_MAX_S);
     if (needs_s.length < DELIVERIES_MIN) return null;
     const afterWait_s = Math.min(...needs_s) + this.#cacheWait_s;
-    return Math.max(NEEDED_MIN_S, afterWait_s, ...needs_s) + RESERVE_S;
+    const reserve_s = now_ms - this.#busy_ms < RECENT_MS ? BUSY_RESERVE_S : RESERVE_S;
+    return Math.max(NEEDED_MIN_S, afterWait_s, ...needs_s) + reserve_s;
   }
 }

@@ -1,6 +1,7 @@
 /** Keeps a player at the live edge of a broadcast, unless the person has paused or gone back. */
 
 import { CATCH_UP_RATE, Delay, FALL_BACK_RATE, NEEDED_MAX_S } from './delay';
+import type { LiveHints } from './live-manifest';
 
 /** After this time without a new segment, a player at the edge has nothing left to play. The server answers sooner. */
 const SILENCE_MS = 4_000;
@@ -66,9 +67,10 @@ export class LiveEdge {
   }
 
   /** Call it with each manifest. `listed_s` is infinite after the end. */
-  update(listed_s: number, isInGap = false): void {
-    this.#isInGap = isInGap;
+  update(listed_s: number, hints?: LiveHints): void {
+    this.#isInGap = hints?.isInGap ?? false;
     this.#answered_ms = performance.now();
+    if (hints?.isBusy) this.#delay.noteBusyServer(this.#answered_ms);
     this.hasEnded = listed_s === Infinity;
     if (this.hasEnded || listed_s <= this.listed_s) return;
     const start_s = this.listed_s;

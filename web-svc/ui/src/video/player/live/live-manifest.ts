@@ -15,8 +15,15 @@ const PAUSE_MS = 400;
 /** An older server counts a request with another query as a new viewer. So after an answer that has not waited, the player polls. */
 const WAITED_MIN_MS = 2_000;
 const POLLING_MS = 10_000;
-/** Marks a manifest while nothing arrives from the sender. */
 const GAP_SCHEME = 'urn:tritontube:gap';
+const BUSY_SCHEME = 'urn:tritontube:busy';
+
+export interface LiveHints {
+  /** Nothing arrives from the sender. */
+  isInGap: boolean;
+  /** The server has so many viewers that segments may arrive unevenly. */
+  isBusy: boolean;
+}
 
 shaka.media.ManifestParser.registerParserByMime(LIVE_TYPE, () => {
   const parser = new shaka.dash.DashParser() as unknown as shaka.extern.ManifestParser;
@@ -39,7 +46,7 @@ shaka.media.ManifestParser.registerParserByMime(LIVE_TYPE, () => {
 });
 
 /** Prepares a player for a broadcast. `onListed` gets its length with each manifest, and infinity after its end. */
-export function configureLive(player: shaka.Player, onListed: (listed_s: number, isInGap: boolean) => void): void {
+export function configureLive(player: shaka.Player, onListed: (listed_s: number, hints: LiveHints) => void): void {
   let segments = 0;
   let lastWait = { wanted: 0, began_ms: 0 };
   let pollsUntil_ms = 0;
@@ -49,7 +56,7 @@ export function configureLive(player: shaka.Player, onListed: (listed_s: number,
     // Shaka's own updates pause for as long as a request takes, which would double the wait.
     delete mpd.attributes.minimumUpdatePeriod;
     segments = Math.max(segments, countSegments(mpd));
-    onListed(isDynamic ? listed_s(mpd) : Infinity, mpd.children.some(marksGap));
+    onListed(isDynamic ? listed_s(mpd) : Infinity, { isInGap: hasMark(mpd, GAP_SCHEME), isBusy: hasMark(mpd, BUSY_SCHEME) });
   };
   player.getNetworkingEngine()?.registerRequestFilter((type, request) => {
     if (type !== shaka.net.NetworkingEngine.RequestType.MANIFEST || segments === 0) return;
@@ -94,8 +101,8 @@ function countSegments(node: shaka.extern.xml.Node | string): number {
   return node.tagName === 'S' ? Number(node.attributes.r ?? 0) + 1 : Math.max(0, ...node.children.map(countSegments));
 }
 
-function marksGap(node: shaka.extern.xml.Node | string): boolean {
-  return typeof node !== 'string' && node.attributes.schemeIdUri === GAP_SCHEME;
+function hasMark(mpd: shaka.extern.xml.Node, scheme: string): boolean {
+  return mpd.children.some((node) => typeof node !== 'string' && node.attributes.schemeIdUri === scheme);
 }
 
 /** Moves the start of the clock so that the edge is the end of the last segment. */
