@@ -7,7 +7,10 @@ export default {
   ...tests,
   testDir: '.',
   outputDir: path.join(tests.outputDir, '../monitoring'),
-  projects: undefined,
+  projects: [
+    { name: 'prepare', testDir: '../browser', testMatch: 'prepare.setup.mjs' },
+    { name: 'monitoring', dependencies: ['prepare'] },
+  ],
   workers: 1,
   timeout: 30 * 60_000,
 };
