@@ -226,8 +226,12 @@ stage_schemathesis() { scripts/checkers.sh long; }
 stage_faults() {
   build_everything
   use_memory_for_files
-  # These seeds have every kind of fault. Only the optimised build of `make fault` can hold the 99th percentile to 300 ms.
-  "$TARGET/debug/fault" --seeds "${SEEDS:-5..=13}" --read-p99-ms 1000 --dir "$TARGET/fault" --report "$TARGET/fault-report.md"
+  local seeds
+  # The range has every kind of fault. The single seeds add flipped bits and a disk from an old snapshot.
+  for seeds in ${SEEDS:-5..=13 21..=21 59..=59}; do
+    # Only the optimised build of `make fault` can hold the 99th percentile to 300 ms.
+    "$TARGET/debug/fault" --seeds "$seeds" --read-p99-ms 1000 --dir "$TARGET/fault" --report "$TARGET/fault-report-${seeds%%.*}.md"
+  done
   "$TARGET/debug/chaos" processes --minutes "${CHAOS_MINUTES:-3}" --seed "${CHAOS_SEED:-1}"
 }
 
