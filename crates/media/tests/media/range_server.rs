@@ -149,6 +149,10 @@ impl Files {
         let breaks_at = self.breaks_at.load(Ordering::Relaxed).clamp(range.start, range.end);
         let watched_sources = Arc::clone(&self.watched_sources);
         let broken = (breaks_at < range.end).then_some(async move {
+            // After an error, hyper drops the pieces that it has queued. It sends them while the body waits.
+            if breaks_at > range.start {
+                tokio::task::yield_now().await;
+            }
             watched_sources.lock().unwrap().iter().for_each(|source| source.set_broken(Break::Other));
             Err(io::ErrorKind::ConnectionReset.into())
         });
