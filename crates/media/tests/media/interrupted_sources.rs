@@ -45,6 +45,11 @@ async fn missing_video_is_not_taken_for_the_end_of_the_source() {
         let source = if name == "a.mp4" { bench.server.watched_source(name) } else { bench.server.source(name) };
         let last = plan.grid.chunks.last().unwrap().index;
         assert_transient(bench.pipeline.encode_chunk(&plan, last, &source, work, |_| (), &cancel).await);
+        // For every chunk, ffmpeg looks at the end of a transport stream. If the receive buffer of its socket is large,
+        // it reads up to there instead of seeking, and meets the break.
+        if name == "a.ts" {
+            continue;
+        }
         // The first chunk does not need the missing part, and its own source is not marked as broken.
         bench.encode_chunk(&plan, 0, &bench.server.source(name)).await;
     }
