@@ -97,9 +97,6 @@ def schema_facts(document, schema, where, parents=()):
         return
     parents, schema = parents + ((schema["$ref"],) if "$ref" in schema else ()), resolved(document, schema)
     yield where, "exists"
-    # The documents of 1cfd212 describe files as arrays of numbers.
-    if schema.get("format") == "binary" or schema.get("items", {}).get("type") == "integer" and "json" not in where:
-        return
     types = schema.get("type", [])
     for name in [types] if isinstance(types, str) else types:
         yield where, f"type {name}"

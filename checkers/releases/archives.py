@@ -10,6 +10,8 @@ from pathlib import Path
 from findings import Failure
 
 FROZEN = Path(__file__).resolve().parent / "frozen"
+# Commands, API documents and metrics are compared only with this release, 0.6.0.
+NEWEST_RELEASE = "6cb184cc"
 # Git keeps every archive for good.
 ARCHIVE_BYTES_MAX = 3_000_000
 OPENERS = {".gz": gzip.open, ".xz": lzma.open}

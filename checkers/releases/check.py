@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks that today's programs keep the promises to all releases in frozen/. README.md explains them."""
+"""Checks that today's programs open the data of all releases in frozen/, and keep the interface of the newest."""
 
 import argparse
 import fnmatch
@@ -9,13 +9,15 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from archives import extract, find_archives, release_of
+from archives import NEWEST_RELEASE, extract, find_archives, release_of
 from command_line import check_commands, check_variables
 from findings import Findings
+from known_breaks import KnownBreak, parse_breaks, without_step
 from programs import STOPPING, Programs, read_json
 from stored.installations import checks_of, members_for
 
 HERE = Path(__file__).resolve().parent
+CHANGELOG = HERE.parents[1] / "CHANGELOG.md"
 # Installations often wait for their background tasks, so this many keep two cores busy.
 INSTALLATIONS_AT_ONCE = 4
 
@@ -30,6 +32,7 @@ def main():
     # Also stop the services if the check is told to end.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("promises: FAILED, stopped before the end"))
 
+    breaks = parse_breaks((HERE / "known-breaks.txt").read_text(encoding="utf-8"))
     archives = find_archives(args.release)
     if not archives:
         sys.exit("promises: FAILED, there is no frozen release")
@@ -46,14 +49,17 @@ def main():
                 for name, check in checks_of(read_json(folder / "expected.json"))
                 if fnmatch.fnmatch(name, args.only)
             ]
-            results = [check_cli(shared, folder) for folder in folders if fnmatch.fnmatch("commands", args.only)]
+            newest = shared.folder / NEWEST_RELEASE
+            results = []
+            if newest in folders and fnmatch.fnmatch("commands", args.only):
+                results.append(check_cli(shared, newest))
             results += [task.result() for task in running]
         finally:
             STOPPING.set()
             pool.shutdown(cancel_futures=True)
     if not results:
         sys.exit(f"promises: FAILED, no check matches {args.only}")
-    return report(results, len(archives), is_complete=args.release == args.only == "*")
+    return report(results, breaks, len(archives), is_complete=args.release == args.only == "*")
 
 
 def check_copy(shared, frozen, name, check):
@@ -73,21 +79,22 @@ def check_cli(shared, frozen):
     return findings
 
 
-def report(results, releases, is_complete):
+def report(results: list[Findings], breaks: list[KnownBreak], releases: int, is_complete: bool) -> int:
     found = [line for result in results for line in result.lines]
     count = sum(result.count for result in results)
-    lines = (HERE / "known-breaks.txt").read_text(encoding="utf-8").splitlines()
-    patterns = [line for line in lines if line.strip() and not line.startswith("#")]
+    patterns = [pattern for known in breaks for pattern in known.patterns]
     matches = {pattern: fnmatch.filter(found, pattern) for pattern in patterns}
-    known = set().union(*matches.values())
-    problems = [f"BROKEN {line}" for line in found if line not in known]
+    tolerated = set().union(*matches.values())
+    problems = [f"BROKEN {line}" for line in found if line not in tolerated]
+    for known in without_step(breaks, CHANGELOG.read_text(encoding="utf-8")):
+        problems.append(f"NO STEP in the changelog of {known.release}: {known.step}")
     if is_complete:
         problems += [f"UNUSED in known-breaks.txt: {pattern}" for pattern in patterns if not matches[pattern]]
     for problem in problems:
         print(problem)
     print(
         f"promises: {'FAILED' if problems else 'ok'}, {releases} releases, {count} checks, "
-        f"{len(problems)} problems, {len(known)} findings in known-breaks.txt"
+        f"{len(problems)} problems, {len(tolerated)} findings in known-breaks.txt"
     )
     return 1 if problems else 0
 

@@ -1,6 +1,5 @@
 """Describes and checks the commands, flags and variables of the programs, and the JSON that tritonctl prints."""
 
-import functools
 import json
 import re
 import socket
@@ -51,6 +50,8 @@ SAMPLES = {
     "DAY": "2126-07-12",
     "--slides": "on off",
     "--live-captions": "on off",
+    "--low-latency": "on off",
+    "--encode": "always when-watched",
     "--live-speech-model": "auto off",
     "--speech-model": "auto tiny base small parakeet off",
     **dict.fromkeys(["--video", "--collection", "--reply-to", "VIDEO", "FILE_ID"], UNKNOWN_ID),
@@ -61,17 +62,17 @@ def check_commands(findings, programs, commands):
     """The programs refuse what they do not know before they reach `--help`, and do nothing else."""
     for line, frozen in commands.items():
         words = line.split()
-        result = run_once(programs, *words, "--help")
+        result = programs.run(*words, "--help")
         findings.expect(result.returncode == 0, f"command `{line}` is gone")
         if result.returncode != 0:
             continue
         findings.expect(required_arguments(result.stdout) <= frozen["required"], f"`{line}` requires more arguments")
-        refusal = run_once(programs, *words, "--no-such-flag", "--help")
+        refusal = programs.run(*words, "--no-such-flag", "--help")
         findings.expect(refusal.returncode == 2, f"`{line}`: cannot try flags")
-        for name in frozen.get("variables", []):
+        for name in frozen["variables"]:
             findings.expect(re.search(rf"env:\s+{name}\b", result.stdout), f"variable {name} of `{line}` is gone")
         for use in frozen["uses"]:
-            result = run_once(programs, *words, *use, "--help")
+            result = programs.run(*words, *use, "--help")
             problem = result.stderr.partition("\n")[0]
             findings.expect(result.returncode == 0, f"`{line} {' '.join(use)}` is refused: {problem}")
 
@@ -87,20 +88,13 @@ def check_tritonctl(findings, programs, client, expected):
     for call in expected["tritonctl"]:
         what = f"tritonctl --json {' '.join(call['args'])}"
         with findings.step(what):
-            result = programs.tritonctl(client, "--json", *call["args"], token=expected.get("token"))
+            result = programs.tritonctl(client, "--json", *call["args"], token=expected["token"])
             findings.expect(result.returncode == call["exit"], f"{what} ends with {result.returncode}: {result.stderr}")
             fields = printed_fields(result)
             for field in call["fields"]:
                 findings.expect(field in fields, f"{what}: {field} is gone")
 
 
-@functools.cache
-def run_once(programs, *words):
-    """Most commands are the same in all releases."""
-    return programs.run(*words)
-
-
-@functools.cache
 def is_read(programs, program, name):
     """A variable is read if a wrong value changes what the program says."""
     # This port refuses connections, and no other program can take it.
@@ -112,7 +106,7 @@ def is_read(programs, program, name):
             flags = ["completions", "bash"]
         else:
             flags = ["--server", f"http://127.0.0.1:{closed.getsockname()[1]}", "job", "list"]
-        usual = run_once(programs, program, *flags)
+        usual = programs.run(program, *flags)
         results = (programs.run(program, *flags, env={name: value}) for value in (b"\xff", "", "=\x01="))
         return any((result.returncode, result.stderr) != (usual.returncode, usual.stderr) for result in results)
 

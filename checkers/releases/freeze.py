@@ -14,6 +14,7 @@ from command_line import describe_cli, describe_tritonctl
 from freezing.academy.installation import freeze_academy
 from freezing.descriptions import describe_people, describe_video
 from freezing.lasting import lasting, make_lasting
+from freezing.portal.installation import freeze_portal
 from freezing.sample_cluster import freeze_cluster
 from freezing.sample_installation import (
     PART_BYTES,
@@ -62,7 +63,7 @@ def freeze(programs, commit, work):
     with programs.web("data", "--pack-after-minutes", "0") as anonymous:
         store_videos(anonymous, videos, expected)
         paths = store_library(anonymous, videos, expected)
-        describe_interface("web-svc", "web", anonymous)
+        describe_interface("web-svc", "web", anonymous.with_token(expected["token"]))
     make_lasting(out / "data/catalog.db")
     store_unpacked(programs, videos, expected)
     store_unfinished(programs, videos, expected, paths)
@@ -77,6 +78,7 @@ def freeze(programs, commit, work):
     expected["studio"] = freeze_studio(programs.bin_dir, out / "studio", work)
     expected["cluster"] = freeze_cluster(programs.bin_dir, out / "cluster", videos.clips)
     expected["academy"] = freeze_academy(programs.bin_dir, out / "academy", work, videos.clips)
+    expected["portal"] = freeze_portal(programs.bin_dir, out / "portal", work, videos.clips)
     write_objects(freeze_etcd_and_s3(Programs(programs.bin_dir, work), out), out)
     for name, value in {"expected": expected, "metrics": metrics, "cli": describe_cli(programs)}.items():
         (out / f"{name}.json").write_text(json.dumps(value, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")

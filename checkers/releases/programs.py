@@ -92,13 +92,13 @@ class Programs:
                     process.wait()
 
     @contextlib.contextmanager
-    def serve(self, program, *args, env=None, crashes=False, listen=ANY_PORT):
+    def serve(self, program, *args, env=None, crashes=False, listen=ANY_PORT, probe="/readyz"):
         client = Client(None)
 
         def is_ready(output):
             client.listeners = dict(re.findall(rf"{program} listens on (\w+)://(\S+)\n", output))
             client.address = client.listeners.get("http")
-            return client.address and client.status("/readyz") == 200
+            return client.address and client.status(probe) == 200
 
         env = {"TRITON_SPEECH_MODEL": "off", "TRITON_SLIDES": "off", **(env or {})}
         with self.running(self.bin_dir / program, ["--listen", listen, *args], is_ready, env, crashes):
@@ -166,17 +166,22 @@ class Client:
         headers = self.succeed("POST", "/api/v1/session", credentials)[0]
         return Client(self.address, {"Cookie": cookies_of(headers)})
 
+    def with_token(self, token: str) -> "Client":
+        return Client(self.address, {"Authorization": f"Bearer {token}"})
+
 
 def cookies_of(headers):
     return "; ".join(cookie.split(";")[0] for cookie in headers.get_all("Set-Cookie"))
 
 
-def send_upload(client, content, offset, title, headers=None, replaces=None, query=""):
+def send_upload(client, content, offset, title, headers=None, replaces=None, query="", is_draft=False):
     """Begins a resumable upload, and sends its first `offset` bytes."""
     headers = {**TUS, **(headers or {})}
     metadata = f"title {base64.b64encode(title.encode()).decode()},filename Y2xpcC5tcDQ=,from RXZh"
     if replaces:
         metadata += f",replaces {base64.b64encode(replaces.encode()).decode()}"
+    if is_draft:
+        metadata += f",released {base64.b64encode(b'false').decode()}"
     creation = {**headers, "Upload-Length": str(len(content)), "Upload-Metadata": metadata}
     upload = client.succeed("POST", f"/api/v1/uploads{query}", headers=creation)[0]["Location"].rpartition("/")[2]
     append_upload(client, upload, content[:offset], 0, headers)

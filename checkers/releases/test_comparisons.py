@@ -1,9 +1,13 @@
-"""Tests that the comparisons of API documents and of metrics notice breaks, and allow additions."""
+"""Tests that the comparisons of API documents and of metrics notice breaks, and that each break needs its step."""
 
+import contextlib
+import io
 import unittest
 
 from api_documents import check_document
-from findings import Findings
+from check import report
+from findings import Failure, Findings
+from known_breaks import parse_breaks, without_step
 from metric_names import missing_metrics, recorded_metrics
 
 TEXT = {"type": "string"}
@@ -90,3 +94,33 @@ class Metrics(unittest.TestCase):
         call = 'counter!("triton_a", "kind" => 1);'
         for source in (f"describe_{call}", f"// {call}", "#[cfg(test)]\nmod tests {" + call, call.replace("_a", "_ab")):
             self.assertEqual(["is gone"], self.breaks(source), source)
+
+
+class KnownBreaks(unittest.TestCase):
+    CHANGELOG = "# Changelog\n\n## 0.7.0\n\n### Breaks\n\n- Send a\n  token.\n\n## 0.6.0 (2027-01-09)\n\n- Restart.\n"
+
+    def missing_steps(self, text):
+        return [known.step for known in without_step(parse_breaks(text), self.CHANGELOG)]
+
+    def exit_code(self, text):
+        findings = Findings("abc")
+        findings.expect(False, "flag is gone")
+        with contextlib.redirect_stdout(io.StringIO()):
+            return report([findings], parse_breaks(text), releases=1, is_complete=True)
+
+    def test_step_may_span_lines_of_the_changelog(self):
+        self.assertEqual([], self.missing_steps("# A comment.\n\nstep 0.7.0: Send a token.\nabc *"))
+
+    def test_step_must_be_in_the_section_of_its_release(self):
+        self.assertEqual(["Restart."], self.missing_steps("step 0.7.0: Restart.\nabc *"))
+        self.assertEqual(["Restart."], self.missing_steps("step 0.8.0: Restart.\nabc *"))
+
+    def test_each_paragraph_needs_a_step(self):
+        for text in ("abc *", "step 0.7.0: \nabc *", "step 0.7.0: Send a token.\nabc *\n\ndef *"):
+            with self.assertRaises(Failure, msg=text):
+                parse_breaks(text)
+
+    def test_check_tolerates_a_break_only_with_its_step(self):
+        self.assertEqual(0, self.exit_code("step 0.6.0: 2027-01-09\nabc * is gone"))
+        self.assertEqual(1, self.exit_code("step 0.6.0: No changelog says this.\nabc * is gone"))
+        self.assertEqual(1, self.exit_code(""))

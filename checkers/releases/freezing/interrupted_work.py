@@ -52,7 +52,7 @@ def interrupt_work(peers, anonymous, videos, school):
     tina = anonymous.signed_in(school["people"][1])
     queue_grade(peers, anonymous, school)
     from_browser = begin_browser_broadcast(tina, videos.clips["from the browser"])
-    stream = tina.json("/api/v1/streams", "POST", {"title": "Gym"})
+    stream = tina.json("/api/v1/streams", "POST", {"title": "Gym", "low_latency": True})
     (peers.programs.folder / "long.flv").write_bytes(videos.clips["long broadcast"])
     arguments = ["ffmpeg", "-nostdin", "-re", *encoder_arguments(anonymous, stream["key"], "long.flv")]
     with subprocess.Popen(arguments, cwd=peers.programs.folder, env=peers.programs.env) as encoder:

@@ -4,7 +4,7 @@ from pathlib import Path
 
 from freezing.descriptions import describe_video
 from freezing.sample_installation import Videos
-from programs import Programs, free_address
+from programs import Programs, free_address, wait_for
 from stored.cluster import layout_of, running_cluster
 
 HOSTS = {f"node-{machine}{disk}": f"127.0.0.{machine}" for machine in (2, 3, 4) for disk in "ab"}
@@ -18,4 +18,5 @@ def freeze_cluster(bin_dir: Path, folder: Path, clips: dict[str, bytes]) -> dict
     with running_cluster(Programs(bin_dir, folder), addresses) as (web, nodes):
         videos.add(web, "replicated", "lesson", "lesson.mp4")
         video = describe_video(web, web, videos["replicated"])
-        return {"addresses": addresses, "layout": layout_of(nodes[0]), "video": video}
+        wait_for("the contacts", lambda: all((folder / node / "peers.json").exists() for node in addresses))
+        return {"addresses": addresses, "layout": layout_of(nodes[0]), "video": video, "has_contacts": True}

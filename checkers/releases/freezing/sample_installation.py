@@ -14,7 +14,7 @@ SPEECH = "Hello and welcome to this lecture. Today we are going to talk about th
 
 
 def make_clip(folder, name, *args):
-    subprocess.run(["ffmpeg", "-v", "error", *args, "-fflags", "+bitexact", name], cwd=folder, check=True)
+    subprocess.run(["ffmpeg", "-v", "error", "-y", *args, "-fflags", "+bitexact", name], cwd=folder, check=True)
     return (folder / name).read_bytes()
 
 

@@ -72,7 +72,8 @@ def make_school_clips(folder):
         "from the browser": make_clip(
             folder, "browser.mp4", *moving(4, 10), *live, "-movflags", "frag_keyframe+empty_moov"
         ),
-        "film": make_clip(folder, "film.mkv", *moving(40, 2), "-c:v", "mpeg4", "-q:v", "25", "-c:a", "aac", *small),
+        # With sound, it would play only after the measurement of the whole track. Its few frames are encoded by then.
+        "film": make_clip(folder, "film.mkv", *moving(40, 2), "-c:v", "mpeg4", "-q:v", "25", "-an"),
     }
 
 

@@ -1,12 +1,14 @@
 """Opens the cluster of a release. It has several nodes on each IP address, and no zones."""
 
 import contextlib
+import json
+import shutil
 import socket
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 
 from findings import Findings
-from programs import Client, Programs, output_of, wait_for
+from programs import Client, Programs, output_of, read_json, wait_for
 from stored.contents import check_video
 
 # This release has placed the copies without regard to machines.
@@ -16,6 +18,8 @@ RELEASE_WITH_SHARED_MACHINES = "b0412ed2"
 def check_cluster(findings: Findings, programs: Programs, expected: dict) -> None:
     cluster = expected["cluster"]
     programs = Programs(programs.bin_dir, programs.folder / "cluster")
+    if cluster.get("has_contacts"):
+        check_contacts(findings, programs, min(cluster["addresses"]))
     with running_cluster(programs, cluster["addresses"]) as (web, nodes):
         check_video(findings, web, cluster["video"], "cluster: video", is_encoded_again=False)
         wait_until_settled(web, nodes)
@@ -27,6 +31,15 @@ def check_cluster(findings: Findings, programs: Programs, expected: dict) -> Non
     # The restart empties the caches, which would hide a lost segment.
     with running_cluster(programs, cluster["addresses"]) as (web, _):
         check_video(findings, web, cluster["video"], "cluster: video after spreading", is_encoded_again=False)
+
+
+def check_contacts(findings: Findings, programs: Programs, node_folder: str) -> None:
+    """A node starts without its contacts if it cannot read them. Only the verdict in that file shows the difference."""
+    copy = shutil.copytree(programs.folder / node_folder, programs.folder / "outdated")
+    contacts = copy / "peers.json"
+    contacts.write_text(json.dumps({**read_json(contacts), "is_outdated": True}))
+    with programs.serve("storage-svc", copy, probe="/healthz") as node:
+        findings.expect(node.json("/v1/node").get("outdated"), "cluster: a node ignores its peers.json")
 
 
 def check_spread(findings: Findings, programs: Programs, web: Client, nodes: list[Client]) -> None:

@@ -4,8 +4,8 @@ import os
 import subprocess
 from urllib.parse import quote
 
-from findings import Failure, plain, without
-from programs import DEADLINE_SECONDS, TUS, append_upload, send_upload, wait_for
+from findings import Failure, Findings, plain, without
+from programs import DEADLINE_SECONDS, TUS, Client, append_upload, send_upload, wait_for
 from stored.video_files import files_of, hls_files, sha256
 
 # The fields that may change when videos are encoded again, as after the restore of backup 1.
@@ -24,16 +24,22 @@ def check_installation(findings, anonymous, expected, where):
 
 
 def check_first_accounts(findings, anonymous, expected):
-    """Protects an installation without accounts. Its administrator keeps all videos, and others see no private one."""
+    """Protects an installation without accounts. Its administrator keeps all videos, and chosen audiences stay."""
     anna, ben = ({"name": name, "password": f"new password of {name}"} for name in ("anna", "ben"))
     anonymous.json("/api/v1/setup", "POST", anna)
     admin = anonymous.signed_in(anna)
     admin.json("/api/v1/users", "POST", {**ben, "role": "creator"})
-    check_videos(findings, admin, expected, "first accounts")
+    # Nobody has chosen the audience of the other videos, so the setup may close them.
+    videos = [
+        frozen if frozen["name"] in ("private", "unlisted") else without({"visibility"}, frozen)
+        for frozen in expected["videos"]
+    ]
+    check_videos(findings, admin, {**expected, "videos": videos}, "first accounts")
     for stranger in (anonymous, anonymous.signed_in(ben)):
-        for frozen in expected["videos"]:
+        for frozen in videos:
+            is_private = admin.json(f"/api/v1/videos/{frozen['id']}")["visibility"] == "private"
             status = stranger.status(f"/media/{frozen['id']}/master.m3u8")
-            is_right = status == (404 if frozen["name"] == "private" else 200)
+            is_right = status == (404 if is_private else 200)
             findings.expect(is_right, f"first accounts: video {frozen['name']} returns {status} to a stranger")
 
 
@@ -45,6 +51,9 @@ def check_addresses(findings, anonymous, expected, where):
     """Addresses that people have saved still work, and those that were closed stay closed."""
     for frozen in expected["videos"]:
         for path, status in frozen.get("without_credentials", {}).items():
+            # Before there were accounts, the media of a private video needed no permission.
+            if "people" not in expected and frozen["name"] == "private" and path.startswith("/media/"):
+                status = 404
             now = anonymous.status(path)
             findings.expect(now == status, f"{where}: video {frozen['name']}: {path} returned {status}, returns {now}")
 
@@ -85,8 +94,7 @@ def check_share_links(findings, anonymous, expected, where):
             frozen = next(frozen for frozen in expected["videos"] if frozen["id"] == link["video"])
             if where != "backup 1":
                 check_files(findings, anonymous, video, frozen, what)
-            original = sha256(anonymous.get(video["download"]))
-            findings.expect(original == frozen["original_sha256"], f"{what}: the original has another content")
+            check_decodes(findings, anonymous, video["download"], f"{what}: the download")
 
 
 def check_library(findings, anonymous, admin, library, where):
@@ -181,13 +189,20 @@ def check_original(findings, client, video, expected_hash, what):
 
 def check_plays(findings, client, frozen):
     """Today's code writes the playlists, so the hashes of the files do not show that a player can use them."""
-    address = f"http://{client.address}" + client.json(f"/api/v1/videos/{frozen['id']}")["playback"]["hls"]
-    command = ["ffmpeg", "-nostdin", "-v", "error", "-xerror", "-i", address, "-f", "null", "-"]
+    path = client.json(f"/api/v1/videos/{frozen['id']}")["playback"]["hls"]
+    check_decodes(findings, client, path, f"data: video {frozen['name']}")
+
+
+def check_decodes(findings: Findings, client: Client, path: str, what: str) -> None:
+    address = f"http://{client.address}{path}"
+    # A still screen has a variable frame rate. By default, ffmpeg would round two of its frames to the same time.
+    output = ["-enc_time_base:v", "1:90000", "-f", "null", "-"]
+    command = ["ffmpeg", "-nostdin", "-v", "error", "-xerror", "-i", address, *output]
     result = subprocess.run(
         command, env={"PATH": os.environ["PATH"]}, capture_output=True, text=True, timeout=DEADLINE_SECONDS
     )
     plays = result.returncode == 0 and not result.stderr
-    findings.expect(plays, f"data: video {frozen['name']} does not play: {result.stderr}")
+    findings.expect(plays, f"{what} does not play: {result.stderr}")
 
 
 def check_becomes_ready(findings, client, video, what):

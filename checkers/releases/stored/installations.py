@@ -4,6 +4,7 @@ import functools
 from pathlib import Path
 
 from api_documents import check_document
+from archives import NEWEST_RELEASE
 from command_line import check_tritonctl
 from metric_names import check_metrics
 from programs import output_of, read_json, wait_until_packed
@@ -11,11 +12,12 @@ from stored.academy.installations import check_academy_backup, check_academy_dat
 from stored.bucket import read_objects
 from stored.cluster import check_cluster
 from stored.contents import as_administrator, check_first_accounts, check_installation, check_plays, check_upload
+from stored.portal.installations import check_portal_backup, check_portal_data, check_portal_export
 from stored.school_installations import check_school_backup, check_school_data, check_school_export
 from stored.studio import check_studio_backup, check_studio_data, check_studio_export
 
 # Each has a folder of its name. Everything else in an archive belongs to the first installation.
-FURTHER_INSTALLATIONS = ("school", "cluster", "studio", "academy")
+FURTHER_INSTALLATIONS = ("school", "cluster", "studio", "academy", "portal")
 
 
 def checks_of(expected):
@@ -34,11 +36,17 @@ def checks_of(expected):
         yield "academy", check_academy_data
         yield "academy's backup", check_academy_backup
         yield "academy's export", check_academy_export
+    if "portal" in expected:
+        yield "portal", check_portal_data
+        yield "portal's backup", check_portal_backup
+        yield "portal's export", check_portal_export
     for number in expected.get("backups", []):
         yield f"backup {number}", functools.partial(check_backup, number=number)
     if expected.get("has_etcd_and_s3"):
         yield "etcd and S3", check_etcd_and_s3
-    yield from {"data": check_data, "packed": check_packed, "export": check_export, "storage-svc": check_node}.items()
+    yield from {"data": check_data, "packed": check_packed, "export": check_export}.items()
+    if expected["release"] == NEWEST_RELEASE:
+        yield "storage-svc", check_node
 
 
 def members_for(check_name: str, frozen: Path) -> list[Path]:
@@ -59,8 +67,9 @@ def check_data(findings, programs, expected):
                 check_plays(findings, admin, frozen)
         with findings.step("data: upload"):
             check_upload(findings, admin, expected["upload"], programs.folder)
-        check_tritonctl(findings, programs, anonymous, expected)
-        check_interface(findings, programs, "web", anonymous)
+        if expected["release"] == NEWEST_RELEASE:
+            check_tritonctl(findings, programs, anonymous, expected)
+            check_interface(findings, programs, "web", anonymous.with_token(expected["token"]))
         if "people" not in expected:
             check_first_accounts(findings, anonymous, expected)
 

@@ -16,21 +16,31 @@ OF_NOTICES = ("notice/", "saved/", "outbox/mail/", "cluster/notice-mails-")
 
 
 def renew(catalog, school, peers):
-    """Points the stored addresses to the running peers, and makes the notices less than a day old."""
+    """Points the stored addresses to the running peers, and renews the notices."""
     ports = {
         school["addresses"]["webhook"]: peers.webhook.address,
         school["addresses"]["platform"]: peers.platform.address,
     }
+
+    def redirected(value):
+        return re.sub(r"127\.0\.0\.1:\d+", lambda match: ports.get(match[0], match[0]), value)
+
+    with contextlib.closing(sqlite3.connect(catalog)) as database, database:
+        database.create_function("redirected", 1, redirected)
+        database.execute("UPDATE records SET value = redirected(value)")
+    renew_notices(catalog, school["frozen_at"])
+
+
+def renew_notices(catalog: Path, frozen_at: int) -> None:
+    """Makes the notices less than a day old."""
     # Whole days, because the notices of one day are joined.
-    days = (int(time.time()) - school["frozen_at"]) // DAY_SECONDS
+    days = (int(time.time()) - frozen_at) // DAY_SECONDS
 
     def later(match):
         return (datetime.date.fromisoformat(match[0]) + datetime.timedelta(days)).isoformat()
 
     def renewed(key, value):
-        if key.startswith(OF_NOTICES):
-            value = re.sub(r"\d{4}-\d\d-\d\d(?=T\d\d:)", later, value)
-        return re.sub(r"127\.0\.0\.1:\d+", lambda match: ports.get(match[0], match[0]), value)
+        return re.sub(r"\d{4}-\d\d-\d\d(?=T\d\d:)", later, value) if key.startswith(OF_NOTICES) else value
 
     with contextlib.closing(sqlite3.connect(catalog)) as database, database:
         database.create_function("renewed", 2, renewed)

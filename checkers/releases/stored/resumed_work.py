@@ -44,13 +44,13 @@ def check_become_videos(findings, admin, interrupted, where):
             check_plays(findings, admin, frozen)
 
 
-def check_notices(findings, anonymous, school, where):
-    for person in school["people"]:
-        if person["name"] in school["notices"]:
+def check_notices(findings, anonymous, installation, where):
+    for person in installation["people"]:
+        if person["name"] in installation["notices"]:
             with findings.step(what := f"{where}: notices of {person['name']}"):
                 notices = anonymous.signed_in(person).json("/api/v1/notifications")["items"]
                 # The service may have added warnings, or notices for the resumed work.
-                for frozen in school["notices"][person["name"]]:
+                for frozen in installation["notices"][person["name"]]:
                     is_there = any(frozen.items() <= notice.items() for notice in notices)
                     findings.expect(is_there, f"{what} lack {frozen}")
 
