@@ -1,8 +1,11 @@
 //! The accounts of an installation, and the layers that protect its routes.
 
-use std::sync::{
-    Arc,
-    atomic::{AtomicBool, Ordering},
+use std::{
+    net::SocketAddr,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
 };
 
 use axum::{
@@ -37,7 +40,7 @@ use crate::{
     Identity,
     audit::{AuditDetail, Unaudited},
     grant::Grants,
-    identity::open_mode::{is_from_this_machine, is_loopback},
+    identity::open_mode::{is_from_operator, is_loopback},
     mail::limits::MailLimits,
     passwords::login_limits::LoginLimits,
     people::users,
@@ -60,9 +63,9 @@ pub struct AccountsConfig {
     pub public_url: Option<PublicUrl>,
     /// The identity provider with which people can sign in, if there is one.
     pub provider: Option<Provider>,
-    /// True if only this machine can reach the service, as far as the configuration tells. While there are no accounts,
-    /// direct requests from this machine may do everything then.
-    pub is_local: bool,
+    /// The address of the service, if the configuration lets only this machine reach it. While there are no accounts,
+    /// the person who has started the service may do everything then.
+    pub local_address: Option<SocketAddr>,
     /// True if there is a mail server, and a public URL for the links in mails.
     pub sends_mail: bool,
 }
@@ -78,6 +81,8 @@ struct Inner {
     config: AccountsConfig,
     /// Set once the first administrator exists. This never changes back.
     is_protected: AtomicBool,
+    /// Set once the log has the address for creating the first administrator.
+    setup_announced: OnceCell<()>,
     keys: OnceCell<Keys>,
     login_limits: LoginLimits,
     mail_limits: MailLimits,
@@ -103,6 +108,7 @@ impl Accounts {
             membership,
             config,
             is_protected: AtomicBool::new(false),
+            setup_announced: OnceCell::new(),
             keys: OnceCell::new(),
             login_limits: LoginLimits::default(),
             mail_limits: MailLimits::default(),
@@ -163,7 +169,7 @@ impl Accounts {
     /// Returns true if the settings let other machines reach the site.
     pub fn is_on_network(&self) -> bool {
         let config = &self.0.config;
-        !config.is_local && !config.public_url.as_ref().is_some_and(|url| is_loopback(url.host()))
+        config.local_address.is_none() && !config.public_url.as_ref().is_some_and(|url| is_loopback(url.host()))
     }
 
     /// Identifies the caller of all routes that `router` has so far, and logs their changes.
@@ -242,7 +248,7 @@ impl Accounts {
     /// use it from this machine. `origin` is the address of the web service. `has_others` is true if it stands for all
     /// addresses of this machine.
     pub async fn announce_setup(&self, origin: &str, has_others: bool) -> Result<(), ApiError> {
-        if self.0.config.is_local || self.is_protected().await? {
+        if self.0.config.local_address.is_some() || self.is_protected().await? {
             return Ok(());
         }
         // A fragment is not sent to servers, so it does not appear in the access logs of proxies.
@@ -340,9 +346,29 @@ impl Accounts {
         keys.await
     }
 
-    /// Returns true if there are no accounts and the request comes directly from a program on this machine.
-    pub(crate) async fn is_open(&self, parts: &Parts) -> Result<bool, StoreError> {
-        Ok(self.0.config.is_local && is_from_this_machine(parts) && !self.is_protected().await?)
+    /// Returns true if there are no accounts and the request comes directly from the person who has started the service.
+    pub(crate) async fn is_open(&self, parts: &Parts) -> Result<bool, ApiError> {
+        let Some(address) = self.0.config.local_address else { return Ok(false) };
+        if self.is_protected().await? {
+            return Ok(false);
+        }
+        if is_from_operator(parts, address).await {
+            return Ok(true);
+        }
+        // Most people never need the token, so the log gets it only now.
+        if let Err(error) = self.0.setup_announced.get_or_try_init(|| self.announce_local_setup(address)).await {
+            tracing::debug!(?error, "cannot create the address for the first administrator now");
+        }
+        Ok(false)
+    }
+
+    async fn announce_local_setup(&self, address: SocketAddr) -> Result<(), ApiError> {
+        let token = self.setup_token().await?;
+        tracing::warn!(
+            "a request came through a proxy or from another system user, who cannot change anything without an \
+             account. To create the first administrator, open this address: http://{address}/setup#token={token}"
+        );
+        Ok(())
     }
 }
 

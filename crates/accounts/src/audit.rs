@@ -251,7 +251,7 @@ mod tests {
         let now = Timestamp::now();
         let worker = Worker { started_at: now, knows_accounts: true, ..Worker::default() };
         let config =
-            AccountsConfig { secret: None, public_url: None, provider: None, is_local: true, sends_mail: false };
+            AccountsConfig { secret: None, public_url: None, provider: None, local_address: None, sends_mail: false };
         let accounts = Accounts::new(store.clone(), journal, Membership::alone(worker), config);
         let newest = Activity {
             id: "00000".to_owned(),

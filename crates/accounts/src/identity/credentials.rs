@@ -149,8 +149,10 @@ impl Accounts {
 
     async fn person_of_token(&self, token: &str) -> Result<Person, ApiError> {
         let refused = |detail: &str| ApiError::new(ProblemType::Unauthorized, detail);
-        let wrong =
-            || refused("The API token is wrong, or it has expired or was revoked.").with_code(ProblemCode::WrongToken);
+        let wrong = || {
+            refused("The API token is wrong, has expired, or was revoked. A new password revokes all tokens.")
+                .with_code(ProblemCode::WrongToken)
+        };
         let (user_id, rest) = split_id::<UserId>(token).ok_or_else(wrong)?;
         let (id, secret) = split_id(rest).ok_or_else(wrong)?;
         let (key, now) = (RecordKey::token(user_id, id), self.now());
@@ -290,7 +292,7 @@ mod tests {
             ..Worker::default()
         });
         let config =
-            AccountsConfig { secret: None, public_url: None, provider: None, is_local: false, sends_mail: false };
+            AccountsConfig { secret: None, public_url: None, provider: None, local_address: None, sends_mail: false };
         (Accounts::new(store, journal, membership, config), id, token_id)
     }
 

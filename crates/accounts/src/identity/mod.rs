@@ -5,6 +5,7 @@ pub(crate) mod group_authority;
 pub(crate) mod new_session;
 pub(crate) mod open_mode;
 mod signed_requests;
+pub(crate) mod socket_user;
 
 use std::sync::Arc;
 
@@ -37,7 +38,7 @@ pub enum Identity {
     /// The built-in administrator.
     Operator {
         /// True if the request is signed with the cluster secret. Otherwise there are no accounts, and the request
-        /// comes from the same machine.
+        /// comes from the system user who runs the service.
         is_signed: bool,
     },
     /// A person with an account.
@@ -200,8 +201,8 @@ impl Identity {
         match self {
             Self::Anonymous { needs_setup: true, .. } => ApiError::new(
                 ProblemType::Unauthorized,
-                "This installation has no administrator yet, so nothing can be changed. Open the address that web-svc \
-                 printed in its log, or run `tritonctl user add NAME --role admin` with the cluster secret.",
+                "This installation has no administrator yet, so you cannot change anything. Open the address that \
+                 web-svc printed in its log, or run `tritonctl user add NAME --role admin` with the cluster secret.",
             ),
             Self::Anonymous { needs_second_factor: true, .. } => ApiError::new(
                 ProblemType::Unauthorized,

@@ -1,21 +1,55 @@
-//! Detects requests that come directly from a program on the same machine.
+//! Detects requests that come directly from the person who has started the service.
 //!
 //! On a laptop without accounts, such requests may do everything. A reverse proxy on the same machine also connects
 //! from a loopback address, so its requests must not count: otherwise every stranger would be an administrator.
+//! Most proxies run as another system user. Those that do not are recognised by their headers.
 
-use std::net::{IpAddr, SocketAddr};
+use std::{
+    env,
+    net::{IpAddr, SocketAddr},
+    sync::Once,
+};
 
 use axum::extract::ConnectInfo;
 use http::{HeaderMap, Version, header, request::Parts};
 
-/// Returns true if a browser or program on this machine sent the request without a proxy.
-pub(crate) fn is_from_this_machine(parts: &Parts) -> bool {
+use super::socket_user::socket_user;
+
+const ROOT: u32 = 0;
+
+/// Returns true if a program of root, or of the person who has started the service, sent the request to `ours` without
+/// a proxy.
+pub(crate) async fn is_from_operator(parts: &Parts, ours: SocketAddr) -> bool {
+    match parts.extensions.get::<ConnectInfo<SocketAddr>>() {
+        Some(&ConnectInfo(peer)) if is_from_this_machine(parts) => is_operators_socket(peer, ours).await,
+        _ => false,
+    }
+}
+
+async fn is_operators_socket(peer: SocketAddr, ours: SocketAddr) -> bool {
+    static WARNED: Once = Once::new();
+    match socket_user(peer, ours).await {
+        Ok(user) => user.is_some_and(is_operator),
+        Err(error) => {
+            WARNED.call_once(|| tracing::warn!(%error, "cannot identify the user of a local connection"));
+            false
+        }
+    }
+}
+
+fn is_operator(user: u32) -> bool {
+    let has_used_sudo = || env::var("SUDO_UID").is_ok_and(|id| id.parse() == Ok(user));
+    user == ROOT || user == rustix::process::geteuid().as_raw() || has_used_sudo()
+}
+
+/// Returns true if the request comes from this machine, and has no sign of a proxy.
+fn is_from_this_machine(parts: &Parts) -> bool {
     let peer = parts.extensions.get::<ConnectInfo<SocketAddr>>();
     peer.is_some_and(|ConnectInfo(peer)| peer.ip().to_canonical().is_loopback())
         && is_addressed_to_loopback(&parts.headers)
         && !is_proxied(&parts.headers)
         // nginx adds none of these headers unless it is told to. But before version 1.29.7 it used HTTP/1.0, as no
-        // browser does. A newer one without settings cannot be recognised.
+        // browser does.
         && parts.version != Version::HTTP_10
 }
 

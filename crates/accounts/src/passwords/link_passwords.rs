@@ -81,7 +81,7 @@ mod tests {
         let journal = Arc::new(SqliteJournal::new(store.clone()));
         let worker = Worker { started_at: Timestamp::now(), knows_accounts: true, ..Worker::default() };
         let config =
-            AccountsConfig { secret: None, public_url: None, provider: None, is_local: true, sends_mail: false };
+            AccountsConfig { secret: None, public_url: None, provider: None, local_address: None, sends_mail: false };
         Accounts::new(store, journal, Membership::alone(worker), config)
     }
 

@@ -229,8 +229,8 @@ pub(super) async fn delete_session(
 /// Create the first administrator.
 ///
 /// This protects the installation: from then on, people have to sign in to change anything. The code is part of the
-/// address that web-svc prints in its log. No code is needed on the same machine if web-svc listens on `127.0.0.1` and
-/// has neither `--public-url` nor `--trusted-proxy`.
+/// address that web-svc prints in its log. The system user who runs web-svc needs no code if it listens on
+/// `127.0.0.1` and has neither `--public-url` nor `--trusted-proxy`.
 #[utoipa::path(
     post, path = route::SETUP, tag = "accounts", operation_id = "setUp", request_body = Setup,
     responses(
@@ -261,7 +261,7 @@ pub(super) async fn set_up(
         None => matches!(identity, Identity::Operator { .. }),
     };
     if !is_known {
-        let detail = "The code is missing or wrong. Open the address that web-svc printed in its log when it started.";
+        let detail = "The code is missing or wrong. Open the address that web-svc printed in its log.";
         return Err(ApiError::new(ProblemType::Unauthorized, detail));
     }
     let new = NewUser {

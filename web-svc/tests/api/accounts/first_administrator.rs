@@ -1,8 +1,10 @@
 //! An installation is open on a laptop, and closed everywhere else until it has an administrator.
 
+use std::{os::unix::process::CommandExt as _, process::Command};
+
 use reqwest::Method;
-use serde_json::json;
-use triton_testkit::clips;
+use serde_json::{Value, json};
+use triton_testkit::{cannot_test, clips};
 
 use crate::{
     NO_ENCODING,
@@ -61,9 +63,7 @@ async fn website_needs_the_code_from_its_log() {
         let body = json!({"name": "eve", "role": "admin"});
         stranger.send(method, path, body, 401).await;
     }
-    let log = service_log();
-    let (_, after) = log.split_once("/setup#token=").unwrap();
-    let code: String = after.chars().take_while(char::is_ascii_hexdigit).collect();
+    let code = code_in_log();
     let setup = |token: &str| json!({"token": token, "name": "anna", "password": PASSWORD});
     stranger.send(Method::POST, "/api/v1/setup", setup("0123"), 401).await;
     let short = json!({"token": code, "name": "anna", "password": "short"});
@@ -73,4 +73,29 @@ async fn website_needs_the_code_from_its_log() {
     stranger.send(Method::POST, "/api/v1/setup", setup(&code), 409).await;
     let anna = stranger.sign_in("anna").await;
     assert_eq!(anna.status(Method::GET, "/api/v1/admin/nodes").await, 200);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn other_system_user_needs_the_code_from_the_log() {
+    const NOBODY: u32 = 65534;
+    if !rustix::process::geteuid().is_root() {
+        return cannot_test("only root can become another user");
+    }
+    let web = TestApp::start(NO_ENCODING).await;
+    let post_as_nobody = |path: &str, body: Value| {
+        let mut curl = Command::new("curl");
+        curl.args(["-s", "-o", "/dev/null", "-w", "%{http_code}", "--noproxy", "*", "--json", &body.to_string()]);
+        let output = curl.arg(format!("{}{path}", web.origin)).uid(NOBODY).output().unwrap();
+        String::from_utf8(output.stdout).unwrap()
+    };
+    assert_eq!(post_as_nobody("/api/v1/collections", json!({"title": "Mine"})), "401");
+    assert_eq!(post_as_nobody("/api/v1/setup", json!({"name": "eve", "password": PASSWORD})), "401");
+    let setup = json!({"token": code_in_log(), "name": "anna", "password": PASSWORD});
+    assert_eq!(post_as_nobody("/api/v1/setup", setup), "201");
+}
+
+fn code_in_log() -> String {
+    let log = service_log();
+    let (_, after) = log.split_once("/setup#token=").unwrap();
+    after.chars().take_while(char::is_ascii_hexdigit).collect()
 }

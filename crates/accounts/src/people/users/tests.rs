@@ -51,7 +51,8 @@ async fn accounts(dir: &tempfile::TempDir, id: UserId, key: RecordKey, record: s
     journal.commit(change.put(key, Expect::Absent, &record).unwrap()).await.unwrap();
     let journal = DiesAfterChange { journal, key: RecordKey::user(id), is_dead: AtomicBool::new(false) };
     let worker = Worker { started_at: Timestamp::now(), knows_accounts: true, ..Worker::default() };
-    let config = AccountsConfig { secret: None, public_url: None, provider: None, is_local: true, sends_mail: false };
+    let config =
+        AccountsConfig { secret: None, public_url: None, provider: None, local_address: None, sends_mail: false };
     Accounts::new(store, Arc::new(journal), Membership::alone(worker), config)
 }
 
