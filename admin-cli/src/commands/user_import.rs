@@ -95,8 +95,8 @@ fn summary(import: &PeopleImport, dry_run: bool) -> String {
 }
 
 fn render(import: &PeopleImport) -> String {
-    let mut rows = table::with_headings(&[">ROW", "USER", "NAME", "ROLE", "GROUPS", "ACCOUNT", "LINK"]);
-    for ImportedPerson { row, name, display_name, role, groups, is_new, added_groups, link, .. } in
+    let mut rows = table::with_headings(&[">ROW", "USER", "NAME", "ROLE", "GROUPS", "ACCOUNT", "NEW ADDRESS", "LINK"]);
+    for ImportedPerson { row, name, display_name, role, groups, is_new, added_groups, email, link } in
         import.people.clone()
     {
         let account = match (is_new, added_groups.is_empty()) {
@@ -104,10 +104,11 @@ fn render(import: &PeopleImport) -> String {
             (false, true) => "exists".to_owned(),
             (false, false) => format!("joins {}", added_groups.join(", ")),
         };
+        let email = email.unwrap_or_default();
         let link = link.map_or_default(|link| link.url);
         table::add(
             &mut rows,
-            [row.to_string(), name, display_name, enum_name(&role), groups.join(", "), account, link],
+            [row.to_string(), name, display_name, enum_name(&role), groups.join(", "), account, email, link],
         );
     }
     table::render(&rows, "Nobody.")

@@ -110,7 +110,7 @@ pub struct GroupMember {
     pub name: String,
     /// The name that others see.
     pub display_name: String,
-    /// True for viewers with a password. Leaders can create password links only for them.
+    /// True for viewers with a password. Leaders can create or mail password links only for them.
     pub allows_password_link: bool,
     /// True if the identity provider sets the person's groups. Leaders cannot take them out.
     pub from_provider: bool,
@@ -248,7 +248,7 @@ pub struct ImportNote {
     /// The row, as a spreadsheet counts it.
     pub row: usize,
     /// A stable name: `skipped-row`, `guessed-column`, `guessed-role`, `unclear-date`, `left-out`, `keeps-account`,
-    /// `bad-email` or `shared-group`. Later releases may add names.
+    /// `bad-email`, `unmatched-email` or `shared-group`. Later releases may add names.
     pub reason: String,
     /// The beginning of the header, the cell or the user name that the note is about.
     pub value: String,

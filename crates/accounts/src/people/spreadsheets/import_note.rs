@@ -14,6 +14,7 @@ pub(crate) enum Note {
     KeepsAccount,
     SharedGroup,
     BadEmail,
+    UnmatchedEmail,
 }
 
 impl Note {
@@ -35,6 +36,13 @@ impl Note {
                 format!("{value} is left out ({context}), but has an account here. Disable it if the person has left."),
             ),
             Self::BadEmail => ("bad-email", format!("\"{value}\" is skipped, because it is not an e-mail address.")),
+            Self::UnmatchedEmail => (
+                "unmatched-email",
+                format!(
+                    "The address {value} is skipped, because the account {context} may belong to somebody else. If it \
+                     is the same person, add the display name from their account to the row."
+                ),
+            ),
             Self::SharedGroup => (
                 "shared-group",
                 format!("The empty group \"{value}\" has shares, which its new members get. Among them: {context}."),

@@ -3,8 +3,8 @@
 use std::collections::{BTreeSet, HashMap};
 
 use triton_api::rest::{
-    account::{GROUPS_MAX, Role, folded_name},
-    people::{ImportedPerson, PeopleImport, RowProblem},
+    account::{GROUPS_MAX, folded_name},
+    people::{ImportNote, ImportedPerson, PeopleImport, RowProblem},
 };
 use triton_spreadsheet::{LIST_SEPARATORS, misreadings};
 
@@ -36,6 +36,7 @@ pub(crate) fn plan(file: PeopleFile, users: &[UserRecord], groups: &BTreeSet<Str
         spellings: groups.iter().map(|group| (group_look(group), group.clone())).collect(),
         first_rows: HashMap::new(),
         free_accounts: (USERS_MAX as usize).saturating_sub(users.len()),
+        notes: Vec::new(),
     };
     let mut import =
         PeopleImport { ignored_columns: file.ignored_columns, notes: file.notes, ..PeopleImport::default() };
@@ -44,13 +45,14 @@ pub(crate) fn plan(file: PeopleFile, users: &[UserRecord], groups: &BTreeSet<Str
         let note = if is_active { Note::KeepsAccount } else { Note::LeftOut };
         import.notes.push(note.at(number, &name, &cause));
     }
-    import.notes.sort_by_key(|note| note.row);
     for row in file.rows {
         match row.and_then(|row| planner.person(row)) {
             Ok(person) => import.people.push(person),
             Err(problem) => import.problems.push(problem),
         }
     }
+    import.notes.append(&mut planner.notes);
+    import.notes.sort_by_key(|note| note.row);
     import.problems.truncate(PROBLEMS_MAX);
     let named: BTreeSet<String> = import.people.iter().flat_map(|person| person.groups.clone()).collect();
     import.new_groups = named.difference(groups).cloned().collect();
@@ -64,11 +66,13 @@ struct Planner<'a> {
     spellings: HashMap<String, String>,
     first_rows: HashMap<String, usize>,
     free_accounts: usize,
+    notes: Vec<ImportNote>,
 }
 
 impl Planner<'_> {
     fn person(&mut self, row: PersonRow) -> Result<ImportedPerson, RowProblem> {
-        let PersonRow { number, name, display_name, former_display_name, is_name_optional, role, groups, email } = row;
+        let PersonRow { number, name, display_name, former_display_name, is_name_optional, role, groups, mut email } =
+            row;
         let is_bad = |name: &&String| checked_visible_name(name, "name").is_err();
         let display_name = display_name.filter(|name| !(is_name_optional && is_bad(&name)));
         let is_name_checked = display_name.is_some() && !is_name_optional;
@@ -86,17 +90,17 @@ impl Planner<'_> {
         if let Some(surplus) = added_groups.get(GROUPS_MAX.saturating_sub(former_groups.len())) {
             return Err(Reason::BadGroup.at(number, surplus));
         }
-        // An address can reset the password. So that of a namesake must not reach an account with more rights.
-        let takes_email = |user: &UserRecord| user.email.is_none() && (user.role == Role::Viewer || is_name_checked);
-        let email = email.filter(|_| user.is_none_or(takes_email));
         let (name, display_name, role) = if let Some(user) = user {
-            let differs = |given: String| {
-                let spellings = misreadings(&given);
-                spellings.iter().chain([&given]).all(|one| folded_name(one) != folded_name(&user.display_name))
-            };
+            let differs = |given: &str| !is_same_name(given, &user.display_name);
             // Otherwise, a namesake would get the groups, and the person in the file would get no account.
-            if is_name_checked && display_name.is_some_and(differs) && former_display_name.is_none_or(differs) {
+            let is_other = display_name.as_deref().is_none_or(differs);
+            if is_name_checked && is_other && former_display_name.as_deref().is_none_or(differs) {
                 return Err(Reason::OtherPerson.at(number, &name));
+            }
+            email.take_if(|_| user.email.is_some());
+            // An address can reset the password, so a user name alone must not bring it to an account.
+            if let Some(address) = email.take_if(|_| is_other) {
+                self.notes.push(Note::UnmatchedEmail.at(number, &address, &name));
             }
             (user.name.clone(), user.display_name.clone(), user.role)
         } else {
@@ -128,6 +132,11 @@ impl Planner<'_> {
         }
         Ok(groups.into_iter().collect())
     }
+}
+
+fn is_same_name(given: &str, stored: &str) -> bool {
+    let stored = folded_name(stored);
+    folded_name(given) == stored || misreadings(given).iter().any(|spelling| folded_name(spelling) == stored)
 }
 
 #[cfg(test)]
@@ -219,6 +228,22 @@ mod tests {
                     plan(people_file::read(text.as_bytes(), jiff::Timestamp::now()).unwrap(), &[ida], &BTreeSet::new());
                 assert_eq!(import.problems.len(), problems, "{stored}: {text}");
             }
+        }
+    }
+
+    #[test]
+    fn existing_account_takes_an_address_only_with_a_matching_display_name() {
+        let now = jiff::Timestamp::now();
+        for (text, stored, takes_address) in [
+            ("User name,Name,E-mail\nida,Ida Berg,ida@s.example", "Ida Berg", true),
+            ("User name,E-mail\nida,ida@s.example", "Ida Berg", false),
+            ("User name,E-mail\nida,ida@s.example", "ida", false),
+            ("username,Member Name,E-mail\nida,Ida Roth,ida@s.example", "ida", false),
+        ] {
+            let ida = UserRecord::new("ida".to_owned(), stored.to_owned(), Role::Viewer, Vec::new(), now);
+            let import = plan(people_file::read(text.as_bytes(), now).unwrap(), &[ida], &BTreeSet::new());
+            assert_eq!(import.people[0].email.is_some(), takes_address, "{stored}: {text}");
+            assert_eq!(import.notes.iter().any(|note| note.reason == "unmatched-email"), !takes_address, "{text}");
         }
     }
 

@@ -47,9 +47,9 @@ const FILE_TIME_MAX: Duration = Duration::from_secs(60);
 /// Import people from a CSV file.
 ///
 /// The columns are the user name, the display name, the group, the role and the e-mail address. Each new person gets a link
-/// for choosing a password. People who already have an account only gain groups, and an address if they have none.
-/// If any row has a problem, nothing changes. Repeating an
-/// import returns the links again that nobody has used yet.
+/// for choosing a password. People who already have an account gain groups. They also get a missing address if the row has
+/// their display name. If any row has a problem, nothing changes. Repeating an import returns the links again
+/// that nobody has used yet.
 #[utoipa::path(
     post, path = route::IMPORT, tag = "accounts", operation_id = "importUsers", params(PeopleImportQuery),
     request_body(content = Binary, content_type = "text/csv", description = "At most 2 MiB and 5,000 people."),

@@ -122,6 +122,7 @@ pub(super) fn columns(headers: &[String]) -> Option<Vec<Column>> {
     let settled = found.into_iter().zip(headers).map(|((column, rank), header)| match column {
         Column::Name => (name, rank),
         // An address ranks behind all other user names.
+        Column::Email if translated_columns::has_user_names(headers) => (Column::Ignored, rank),
         Column::Email => (Column::UserName, rank + FOREIGN.len() + BRACKETED.len()),
         Column::Role if has_courses && is_numbered(header) => (Column::Ignored, rank),
         _ => (column, rank),
@@ -155,6 +156,7 @@ pub(super) fn own_columns(headers: &[String]) -> Vec<Column> {
 pub(super) fn gave_only_user_names(headers: &[String]) -> bool {
     let found: Vec<Column> = headers.iter().map(|header| look_up(header).0).collect();
     found.iter().any(|column| matches!(column, Column::UserName | Column::Email))
+        && !translated_columns::has_user_names(headers)
         && !found.iter().any(|column| column.is_name() || *column == Column::Name)
 }
 

@@ -30,6 +30,7 @@ fn other_columns_decide_what_name_means() {
 #[test]
 fn french_and_spanish_headers_are_read() {
     for file in [
+        "Identifiant;Nom;Prénom;Classe;Rôle;E-mail\nana;Ruiz Peña;Ana;6A;Enseignante;a@s.example",
         "Identifiant;Nom;Prénom;Classe;Rôle;Courriel\nana;Ruiz Peña;Ana;6A;Enseignante;a@s.example",
         "Nom d’utilisateur;Nom;Groupe;Role;Adresse e-mail\nana;Ana Ruiz Peña;6A;Créateur;a@s.example",
         "Usuario;Nombre;Apellidos;Grupo;Rol;Correo electrónico\nana;Ana;Ruiz Peña;6A;Profesora;a@s.example",
@@ -52,7 +53,7 @@ fn french_and_spanish_headers_are_read() {
 
 #[test]
 fn translated_headers_keep_the_accounts_that_a_file_gave_before() {
-    let file = "Identifiant;E-mail;Nom;Rôle\nana;a@s.example;Ana Ruiz;Soprano";
+    let file = "Numéro;E-mail;Nom;Rôle\nana;a@s.example;Ana Ruiz;Soprano";
     let row = read(file.as_bytes(), jiff::Timestamp::now()).unwrap().rows.remove(0).unwrap();
     assert_eq!((row.name.as_str(), row.role), ("a@s.example", None));
     assert_eq!(row.display_name.as_deref(), Some("Ana Ruiz"));

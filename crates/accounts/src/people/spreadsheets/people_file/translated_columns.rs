@@ -1,7 +1,6 @@
 //! Recognises French and Spanish headers.
 //!
-//! Release 0.4.0 ignored them. So they only fill the gaps that the other headers leave, and a file that it accepted
-//! still gives the same user names and roles.
+//! They only fill the gaps that the other headers leave.
 
 use unicode_normalization::UnicodeNormalization as _;
 
@@ -47,6 +46,11 @@ pub(super) fn add(columns: &mut [Column], headers: &[String]) {
     if !had_names && let (Some(only), None) = (names.next(), names.next()) {
         *only = Column::DisplayName;
     }
+}
+
+pub(super) fn has_user_names(headers: &[String]) -> bool {
+    let [(_, user_names), ..] = HEADERS;
+    headers.iter().any(|header| is_among(&plain_letters(header), user_names))
 }
 
 pub(super) fn is_email(header: &str) -> bool {
