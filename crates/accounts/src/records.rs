@@ -43,7 +43,8 @@ pub struct UserRecord {
     /// The last time at which the account was enabled again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub returned_at: Option<Timestamp>,
-    /// Grows whenever the person loses a role, a group or a course. Their earlier playback grants then stop working.
+    /// Grows whenever the person loses a role, a group or a course, or gets a new password. Their earlier playback grants
+    /// then stop working.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub access_epoch: u32,
     /// The groups that the person leads.
@@ -157,13 +158,22 @@ impl UserRecord {
         self.password_hash.is_some() || self.provider_sign_in_at.is_some_and(|at| at + TOKENS_AFTER_SIGN_IN > now)
     }
 
+    /// The display name, for readers without an account. `None` if it is only the user name, or contains an e-mail address.
+    pub fn chosen_name(&self) -> Option<String> {
+        let is_address = |word: &str| word.trim_matches('@').contains('@');
+        let is_chosen = self.display_name != self.name && !self.display_name.split_whitespace().any(is_address);
+        is_chosen.then(|| self.display_name.clone())
+    }
+
     /// Returns true if the person needs a code beside their password.
     pub fn has_second_factor(&self) -> bool {
         self.second_factor.as_ref().and_then(SecondFactorRecord::view).is_some()
     }
 
-    /// Sets a new password. This ends the password link, and a set-up of a second factor that the former one has begun.
+    /// Sets a new password. This ends the playback grants, the password link, and a set-up of a second factor that the
+    /// former one has begun.
     pub(crate) fn set_password(&mut self, hash: String) {
+        self.access_epoch += 1;
         (self.password_hash, self.password_link) = (Some(hash), None);
         self.second_factor.take_if(|factor| factor.view().is_none());
     }

@@ -268,7 +268,7 @@ pub(super) async fn show_invitation(
 ) -> Result<Json<OpenInvitation>, ApiError> {
     let InvitationRecord { created_by, role, groups, expires_at, .. } = find(&accounts, &token).await?.value;
     let invited_by = match created_by {
-        Some(id) => accounts.user(id).await?.map(|user| user.display_name),
+        Some(id) => accounts.user(id).await?.and_then(|user| user.chosen_name()),
         None => None,
     };
     let free_name = match query.name {

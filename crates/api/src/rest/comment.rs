@@ -31,7 +31,8 @@ pub struct Comment {
     pub id: CommentId,
     /// Plain text.
     pub text: String,
-    /// The display name of the author.
+    /// The display name of the author. Visitors get the name of the author's channel instead, if there is one. They never
+    /// get a user name or an e-mail address, so the name may be empty.
     pub author: String,
     /// True for feedback whose author was removed. `author` is then "removed person".
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -119,6 +120,9 @@ pub struct CommentPage {
     /// The thread of the comment that the request names, if the caller may read it.
     #[schema(required)]
     pub linked: Option<Comment>,
+    /// In a public discussion, the name under which visitors read the caller's comments. Absent if they get no name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub public_name: Option<String>,
 }
 
 /// Parameters of the list of comments.
@@ -165,8 +169,8 @@ pub struct NewComment {
     /// True if only you and the managers may read it. The sender of a hand-in also reads the private comments of managers.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub private: bool,
-    /// True if you agree that visitors read it, with your name. It counts only in a public discussion, and for a reply only in a
-    /// public thread.
+    /// True if you agree that visitors read it, under the `public_name` of the list. It counts only in a public discussion, and
+    /// for a reply only in a public thread.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub public: bool,
 }

@@ -62,6 +62,9 @@ pub struct CommentRecord {
     /// True if its author has agreed that visitors read it.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub public: bool,
+    /// True if its author has written it under the name of their channel. Visitors never get another name for it.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub as_channel: bool,
     #[serde(default, skip_serializing_if = "Not::not")]
     pub by_manager: bool,
     #[serde(default, skip_serializing_if = "Not::not")]
@@ -92,6 +95,7 @@ impl CommentRecord {
             sender: None,
             private: false,
             public: false,
+            as_channel: false,
             by_manager: false,
             edited: false,
             pinned: false,

@@ -49,7 +49,7 @@ impl Writer<'_> {
         let mut mail = blank(to, catalogue_of(maker.as_ref()));
         let texts = mail.catalogue;
         mail.subject = texts.text("mail-invitation-subject", &[("site", self.site.into())]);
-        let opening = match maker.map(|maker| maker.display_name) {
+        let opening = match maker.and_then(|maker| maker.chosen_name()) {
             Some(by) => texts.text("mail-invitation-by", &[("by", by.into()), ("site", self.site.into())]),
             None => texts.text("mail-invitation", &[("site", self.site.into())]),
         };

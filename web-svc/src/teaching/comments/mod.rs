@@ -8,6 +8,7 @@
 
 mod discussion;
 mod pages;
+mod public_name;
 mod rates;
 pub(crate) mod routes;
 mod shared_threads;

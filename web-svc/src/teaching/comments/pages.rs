@@ -16,6 +16,7 @@ use triton_records::{DiscussionId, VideoRecord};
 
 use super::{
     discussion::{Visit, reader_id},
+    public_name,
     thread_list::{ThreadList, Window, view, whole_thread},
 };
 use crate::teaching::Teaching;
@@ -72,6 +73,10 @@ pub(super) async fn read(
         }
         None => (visit.choose(query.collection, query.own).await?, None),
     };
+    let public_name = match visit.caller.user_id() {
+        Some(person) if visit.is_public(&discussion) => public_name::of_person(visit.app, person).await?,
+        _ => None,
+    };
     let head = CommentPage {
         items: Vec::new(),
         next_cursor: None,
@@ -80,6 +85,7 @@ pub(super) async fn read(
         discussions: visit.choices().iter().map(|one| visit.view(one)).collect(),
         marks: Vec::new(),
         linked,
+        public_name,
     };
     let window = Window { after, limit };
     let list = match followed {

@@ -10,7 +10,10 @@ use triton_api::{
 use triton_metadata::store::{ListedComment, StoreError, ThreadAccess};
 use triton_records::{CommentRecord, VideoRecord};
 
-use super::discussion::{Discussion, Visit};
+use super::{
+    discussion::{Discussion, Visit},
+    public_name,
+};
 
 /// A page ends early rather than have more replies.
 const PAGE_REPLIES_MAX: u32 = 500;
@@ -122,7 +125,15 @@ async fn with_replies(
             replies.iter().filter(|reply| reply.record.reply_to == Some(first.id)).filter(is_read).cloned().collect();
         Thread { first, replies }
     };
-    Ok(firsts.into_iter().take(count).map(whole).collect())
+    let mut threads: Vec<Thread> = firsts.into_iter().take(count).map(whole).collect();
+    if discussion.access == ThreadAccess::Public {
+        for thread in &mut threads {
+            for comment in thread.replies.iter_mut().chain([&mut thread.first]) {
+                public_name::apply(visit.app, comment).await?;
+            }
+        }
+    }
+    Ok(threads)
 }
 
 async fn marks(visit: &Visit<'_>, discussion: &Discussion) -> Result<Vec<CommentMark>, StoreError> {

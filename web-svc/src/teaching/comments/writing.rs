@@ -25,7 +25,7 @@ use super::{
 };
 use crate::{
     base::events::{self, Event},
-    library::live::stored_segments::original_ms,
+    library::{channels, live::stored_segments::original_ms},
 };
 
 /// A thread with all its replies fits into one change.
@@ -51,6 +51,7 @@ pub(super) async fn create(
     let mut record = CommentRecord::new(discussion.id, visit.person, text, visit.app.now());
     (record.reply_to, record.by_manager) = (new.reply_to, discussion.is_managed());
     record.public = new.public && is_thread_public && visit.is_public(&discussion);
+    record.as_channel = record.public && channels::of_owner(visit.app, visit.caller.user_id()).await?.is_some();
     if new.reply_to.is_none() {
         begin_thread(visit, &discussion, new, generation, &mut record).await?;
     }

@@ -73,7 +73,7 @@ async fn invitation_creates_one_account_and_quotas_limit_uploads() {
     let invitation = admin.send(Method::POST, "/api/v1/invitations", request, 201).await;
     let token = path_of(&invitation["url"]).strip_prefix("/invite/").unwrap().to_owned();
     let accept = format!("/api/v1/invitations/{token}");
-    assert_eq!(anonymous.json(&accept).await["invited_by"], "admin");
+    assert!(anonymous.json(&accept).await["invited_by"].is_null(), "visitors get no user name");
     assert_eq!(anonymous.json(&format!("{accept}?name=tom")).await["free_name"], "tom");
     assert_eq!(anonymous.json(&format!("{accept}?name=Creator")).await["free_name"], "Creator2");
     let account = |name: &str| json!({"name": name, "password": PASSWORD});

@@ -3,6 +3,7 @@
 mod account_requests;
 mod likes;
 mod public_comments;
+mod public_names;
 mod reports;
 
 use reqwest::Method;

@@ -137,12 +137,13 @@ impl HotRecords {
 }
 
 fn is_hot(key: &RecordKey) -> bool {
-    use RecordKind::{Channel, Collection, Entries, Lti, Session, Site, Token, Video};
-    affects_comments(key) || matches!(key.kind(), Video | Collection | Entries | Session | Token | Site | Lti | Channel)
+    use RecordKind::{Collection, Entries, Lti, Session, Token, Video};
+    affects_comments(key) || matches!(key.kind(), Video | Collection | Entries | Session | Token | Lti)
 }
 
+/// Visitors read the names of channels above comments, unless the site has turned channels off.
 fn affects_comments(key: &RecordKey) -> bool {
-    matches!(key.kind(), RecordKind::Comment | RecordKind::User)
+    matches!(key.kind(), RecordKind::Comment | RecordKind::User | RecordKind::Channel | RecordKind::Site)
 }
 
 #[cfg(test)]
