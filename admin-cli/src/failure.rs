@@ -102,9 +102,12 @@ fn with_advice(problem: &Problem) -> String {
         _ if problem.has_code(ProblemCode::SignatureExpired) => {
             "Set the clock of this computer, or that of the server."
         }
+        _ if problem.has_code(ProblemCode::WrongToken) => {
+            "Sign in again with `tritonctl login NAME`, or remove the ended sign-in with `tritonctl logout`. If you have \
+             set TRITON_TOKEN, replace it with a new token."
+        }
         Some(ProblemType::Unauthorized) => {
-            "Sign in with `tritonctl login NAME`, remove an expired sign-in with `tritonctl logout`, or set \
-             TRITON_CLUSTER_SECRET_FILE to a file with the cluster's secret."
+            "Sign in with `tritonctl login NAME`, or set TRITON_CLUSTER_SECRET_FILE to a file with the cluster's secret."
         }
         Some(ProblemType::PreconditionFailed | ProblemType::StaleEpoch) => {
             "Run `tritonctl rebalance plan` again and apply the new plan."

@@ -28,7 +28,8 @@ pub(crate) async fn login(
         // Most errors mean that the former token has ended already.
         revoke(session, &former).await.ok();
     }
-    session.output.note(&format!("You are signed in to {} as {name}.", session.server()));
+    let until = token.token.expires_at.map_or_default(|end| format!(" until {}", end.strftime("%F")));
+    session.output.note(&format!("You are signed in to {} as {name}{until}.", session.server()));
     if session.has_cluster_secret {
         session.output.note(
             "But tritonctl uses the cluster secret as long as it is set. To act as yourself, run `unset \

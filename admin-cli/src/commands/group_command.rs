@@ -30,8 +30,8 @@ pub(crate) enum GroupCommand {
     },
     /// Name the leaders of a group
     ///
-    /// Leaders see its members, invite new viewers and take members out. They also create password links, which open the
-    /// accounts of members who are viewers with a password.
+    /// Leaders see its members, invite new viewers and take members out. They also help viewers with a password link.
+    /// If a viewer has access to more than the leader's groups, the link can only be mailed.
     Leaders {
         /// The name of the group
         name: String,
@@ -79,11 +79,6 @@ pub(crate) async fn run(session: &Session, command: GroupCommand) -> Result<(), 
         }
         GroupCommand::Leaders { name, users, nobody: _ } => {
             let group = session.client.set_group_leaders(&name, &NewLeaders { users }).await?;
-            if !group.leaders.is_empty() {
-                session
-                    .output
-                    .note("Leaders can create password links, which open the accounts of viewers in the group.");
-            }
             session.output.show(&group, render_one)
         }
         GroupCommand::Members { name } => {

@@ -25,9 +25,9 @@ pub(crate) enum TokenCommand {
         /// The permissions of the token
         #[arg(long = "scope", value_enum, value_delimiter = ',', required = true)]
         scopes: Vec<ScopeName>,
-        /// Time until the token expires, such as 12h or 30d [default: never]
-        #[arg(long, value_name = "TIME", value_parser = quantities::duration)]
-        expires: Option<SignedDuration>,
+        /// Time until the token expires, such as 12h or 30d, or `never`
+        #[arg(long, value_name = "TIME", value_parser = lifetime, default_value = "365d")]
+        expires: Lifetime,
     },
     /// Revoke an API token
     Revoke {
@@ -35,6 +35,13 @@ pub(crate) enum TokenCommand {
         #[arg(value_parser = quantities::id::<TokenId>)]
         id: TokenId,
     },
+}
+
+/// `None` stands for `never`. With the name `Option`, clap would not expect that text.
+type Lifetime = Option<SignedDuration>;
+
+fn lifetime(text: &str) -> Result<Lifetime, String> {
+    if text == "never" { Ok(None) } else { quantities::duration(text).map(Some) }
 }
 
 #[derive(Debug, Clone, Copy, ValueEnum)]
@@ -67,7 +74,9 @@ pub(crate) async fn run(session: &Session, command: TokenCommand) -> Result<(), 
             let expires_at = expires.map(|time| Timestamp::now() + time);
             let new = NewToken { name, scopes: scopes.into_iter().map(Scope::from).collect(), expires_at };
             let token = session.client.create_token(&new).await?;
-            session.output.note("Copy the token now. It cannot be shown again.");
+            let end =
+                expires_at.map_or_else(|| "never expires".to_owned(), |at| format!("expires on {}", at.strftime("%F")));
+            session.output.note(&format!("Copy the token now. It cannot be shown again, and {end}."));
             session.output.show(&token, |token| token.secret.clone())
         }
         TokenCommand::Revoke { id } => {

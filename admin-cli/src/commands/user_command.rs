@@ -4,13 +4,14 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand, ValueEnum};
 use triton_api::{
-    Page,
+    Page, ProblemType,
     rest::{
         account::{IdentityLink, NewInvitation, NewUser, Role, User, UserPatch, folded_name},
         people::{Belongings, Handover, INVITATION_USES_MAX, PeoplePatch, Removal},
         site::{Site, SitePatch},
     },
 };
+use triton_client::ClientError;
 
 use super::{
     download_command::Target,
@@ -73,13 +74,14 @@ pub(crate) enum UserCommand {
     },
     /// Add the people in a spreadsheet's CSV file, and print a link for each to choose a password
     ///
-    /// People who already have an account only gain groups. If any row has a problem, nothing changes.
+    /// People who already have an account gain groups. They also get a missing e-mail address if the row has their display
+    /// name. If any row has a problem, nothing changes.
     Import(UserImport),
     /// Print a link with which a person chooses a new password. It works once, for 14 days
     PasswordLink {
         /// The name for signing in
         name: String,
-        /// Also mail the link to the person
+        /// Also mail the link to the person. This works even if a leader may not see the link
         #[arg(long)]
         send: bool,
     },
@@ -166,7 +168,7 @@ pub(crate) struct Changes {
     /// The name that others see
     #[arg(long, value_name = "NAME")]
     display_name: Option<String>,
-    /// Set a new password, and ask for it
+    /// Set a new password, and ask for it. This ends the person's sessions and API tokens
     #[arg(long)]
     password: bool,
     /// File with a new password
@@ -240,17 +242,7 @@ pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), F
             edit_people(session, &names, PeoplePatch { role: Some(role.into()), ..PeoplePatch::default() }).await
         }
         UserCommand::Import(import) => user_import::run(session, import).await,
-        UserCommand::PasswordLink { name, send } => {
-            let id = match super::group_command::led_member(session, &name).await? {
-                Some(id) => id,
-                None => find(session, &name).await?.id,
-            };
-            let link = session.client.create_password_link(id).await?;
-            if send {
-                session.client.mail_password_link(id).await?;
-            }
-            session.output.show(&link, |link| link.url.clone())
-        }
+        UserCommand::PasswordLink { name, send } => password_link(session, &name, send).await,
         UserCommand::ResetSecondFactor { name } => {
             session.client.reset_second_factor(find(session, &name).await?.id).await?;
             session.output.note(&format!("{name} has no second factor now."));
@@ -286,11 +278,7 @@ pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), F
 
 async fn add(session: &Session, mut new: NewUser, password_file: Option<&Path>) -> Result<(), Failure> {
     new.password = Some(password_input::read_new(password_file)?);
-    session.output.show(&session.client.add_user(&new).await?, render_one)?;
-    if new.role == Role::Admin {
-        super::site_command::advise_on_audience(session).await;
-    }
-    Ok(())
+    session.output.show(&session.client.add_user(&new).await?, render_one)
 }
 
 /// Asks for the state of the site and not for the name, so that a repeat does not bring back a removed person.
@@ -307,6 +295,26 @@ async fn add_if_first(session: &Session, new: NewUser, password_file: Option<&Pa
     }
     session.output.note("The site already has an administrator. Nothing was changed.");
     Ok(())
+}
+
+async fn password_link(session: &Session, name: &str, send: bool) -> Result<(), Failure> {
+    let id = match super::group_command::led_member(session, name).await? {
+        Some(id) => id,
+        None => find(session, name).await?.id,
+    };
+    let link = match session.client.create_password_link(id).await {
+        // Leaders may mail a link that they may not see.
+        Err(ClientError::Problem(problem)) if send && problem.problem_type() == Some(ProblemType::Forbidden) => {
+            session.client.mail_password_link(id).await?;
+            session.output.note(&format!("Only {name} gets the link. The mail is on its way."));
+            return Ok(());
+        }
+        link => link?,
+    };
+    if send {
+        session.client.mail_password_link(id).await?;
+    }
+    session.output.show(&link, |link| link.url.clone())
 }
 
 async fn export(session: &Session, name: Option<&str>, target: &Target) -> Result<(), Failure> {

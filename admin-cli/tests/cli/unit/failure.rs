@@ -13,7 +13,7 @@ fn problem_becomes_exit_code_and_advice() {
     assert_eq!(failure(ProblemType::NotFound), Failure::NotFound("It is so.".to_owned()));
     assert_eq!(failure(ProblemType::Infeasible), Failure::Failed("It is so.".to_owned()));
     let refused = failure(ProblemType::Unauthorized);
-    assert!(matches!(&refused, Failure::Failed(text) if text.contains("`tritonctl logout`")), "{refused:?}");
+    assert!(matches!(&refused, Failure::Failed(text) if text.contains("`tritonctl login NAME`")), "{refused:?}");
     let gone = Failure::from(ClientError::Timeout { url: "http://h".to_owned() });
     assert_eq!(gone.code(), 4);
 }

@@ -130,7 +130,7 @@ impl Accounts {
 
     /// The path of a person's password link, if it still works.
     pub async fn password_link_path(&self, user: &UserRecord) -> Result<Option<String>, ApiError> {
-        if self.password_link_works(user).await? { password_link_routes::path(self, user).await } else { Ok(None) }
+        if self.password_link_opens(user).await? { password_link_routes::path(self, user).await } else { Ok(None) }
     }
 }
 

@@ -63,7 +63,7 @@ pub(crate) async fn reset_password(
 
 /// Mail a person their password link.
 ///
-/// Create the link first.
+/// Create the link first. If a leader may not create it, the person gets the mail for a forgotten password instead.
 #[utoipa::path(
     post, path = route::PASSWORD_LINK_MAIL, tag = "accounts", operation_id = "mailPasswordLink",
     params(("id" = UserId, Path, description = "The id of the person.")),
@@ -80,19 +80,27 @@ pub(crate) async fn mail_password_link(
     authority: GroupAuthority,
     identity: Identity,
     Path(id): Path<UserId>,
+    headers: HeaderMap,
 ) -> Result<impl IntoResponse, ApiError> {
     let user = accounts.user(id).await?;
-    authority.over_password(user.as_ref())?;
+    let is_leader = authority.over_password(user.as_ref())?.is_some();
     let user = user.ok_or_else(|| users::not_found(id))?;
     accounts.require_mail().await?;
     if user.email.is_none() {
         return Err(ApiError::new(ProblemType::Conflict, "This person has no e-mail address."));
     }
-    if !accounts.password_link_works(&user).await? {
+    let letter = if accounts.password_link_opens(&user).await? {
+        Letter::PasswordLink { person: id }
+    } else if !is_leader || accounts.is_only_led_by(&user, identity.user_id()).await? {
         return Err(ApiError::new(ProblemType::Conflict, "This person has no password link. Create one first."));
-    }
+    } else if accounts.signed_token(Purpose::PasswordReset, &user).await?.is_some() {
+        Letter::PasswordReset { person: Some(id), language: RequestLanguage::of(&headers) }
+    } else {
+        let detail = "This person signs in with the identity provider. Ask an administrator.";
+        return Err(ApiError::new(ProblemType::Conflict, detail));
+    };
     accounts.mail_limits().count(Counted::PasswordLinksOf(id), accounts.now()).await?;
-    let change = Change::new().with_message(&Letter::PasswordLink { person: id }.record(accounts.now()))?;
+    let change = Change::new().with_message(&letter.record(accounts.now()))?;
     accounts.journal().commit(change).await?;
     accounts.note(&identity, vec![NotedChange::of_people("password-link-mailed", Some(id), None)]).await;
     Ok((Extension(Unaudited), StatusCode::ACCEPTED))

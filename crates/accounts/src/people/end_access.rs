@@ -1,12 +1,9 @@
-//! Ends the sessions of a person.
+//! Ends the sessions and the API tokens of a person.
 
 use serde::de::IgnoredAny;
 use triton_api::UserId;
 use triton_http::ApiError;
-use triton_metadata::{
-    journal::{Change, Expect},
-    store::Stored,
-};
+use triton_metadata::journal::{Change, Expect};
 use triton_records::RecordKey;
 
 use crate::Accounts;
@@ -27,14 +24,22 @@ pub(crate) async fn with_end_of_other_sessions(
     kept: Option<&RecordKey>,
     change: Change,
 ) -> Result<Change, ApiError> {
-    loop {
-        let mut sessions = other_sessions(accounts, id, kept).await?;
-        if sessions.len() <= RECORDS_PER_CHANGE as usize {
-            return Ok(with_deletes(change, sessions));
-        }
-        sessions.pop();
-        accounts.journal().commit(with_deletes(Change::new(), sessions)).await?;
-    }
+    with_end_of(accounts, &[RecordKey::sessions_prefix(id)], kept, change).await
+}
+
+/// Like [`with_end_of_sessions`], and also ends the API tokens.
+pub(crate) async fn with_end_of_credentials(
+    accounts: &Accounts,
+    id: UserId,
+    change: Change,
+) -> Result<Change, ApiError> {
+    with_end_of(accounts, &[RecordKey::sessions_prefix(id), RecordKey::tokens_prefix(id)], None, change).await
+}
+
+/// The sessions end first, because they can create tokens.
+pub(crate) async fn end_credentials(accounts: &Accounts, id: UserId) -> Result<(), ApiError> {
+    end_sessions(accounts, id).await?;
+    delete_all(accounts, &RecordKey::tokens_prefix(id)).await
 }
 
 pub(crate) async fn end_sessions(accounts: &Accounts, id: UserId) -> Result<(), ApiError> {
@@ -46,20 +51,40 @@ pub(crate) async fn end_other_sessions(
     id: UserId,
     kept: Option<&RecordKey>,
 ) -> Result<(), ApiError> {
-    if !other_sessions(accounts, id, kept).await?.is_empty() {
+    if !keys_except(accounts, &[RecordKey::sessions_prefix(id)], kept).await?.is_empty() {
         accounts.journal().commit(with_end_of_other_sessions(accounts, id, kept, Change::new()).await?).await?;
     }
     Ok(())
 }
 
-/// The sessions of a person except `kept`: at most one more than a change can delete.
-async fn other_sessions(
+async fn with_end_of(
     accounts: &Accounts,
-    id: UserId,
+    prefixes: &[String],
     kept: Option<&RecordKey>,
-) -> Result<Vec<(RecordKey, Stored<IgnoredAny>)>, ApiError> {
-    let sessions = accounts.store().list(&RecordKey::sessions_prefix(id), RECORDS_PER_CHANGE + 2).await?;
-    Ok(sessions.into_iter().filter(|(key, _)| Some(key) != kept).take(RECORDS_PER_CHANGE as usize + 1).collect())
+    change: Change,
+) -> Result<Change, ApiError> {
+    loop {
+        let mut keys = keys_except(accounts, prefixes, kept).await?;
+        if keys.len() <= RECORDS_PER_CHANGE as usize {
+            return Ok(with_deletes(change, keys));
+        }
+        keys.truncate(RECORDS_PER_CHANGE as usize);
+        accounts.journal().commit(with_deletes(Change::new(), keys)).await?;
+    }
+}
+
+/// The keys with these prefixes, except `kept`. Some may be missing if there are more than a change can delete.
+async fn keys_except(
+    accounts: &Accounts,
+    prefixes: &[String],
+    kept: Option<&RecordKey>,
+) -> Result<Vec<RecordKey>, ApiError> {
+    let mut keys = Vec::new();
+    for prefix in prefixes {
+        let records = accounts.store().list::<IgnoredAny>(prefix, RECORDS_PER_CHANGE + 2).await?;
+        keys.extend(records.into_iter().map(|(key, _)| key).filter(|key| Some(key) != kept));
+    }
+    Ok(keys)
 }
 
 /// Deletes all records whose keys begin with `prefix`.
@@ -69,10 +94,10 @@ async fn delete_all(accounts: &Accounts, prefix: &str) -> Result<(), ApiError> {
         if records.is_empty() {
             return Ok(());
         }
-        accounts.journal().commit(with_deletes(Change::new(), records)).await?;
+        accounts.journal().commit(with_deletes(Change::new(), records.into_iter().map(|(key, _)| key))).await?;
     }
 }
 
-fn with_deletes<T>(change: Change, records: Vec<(RecordKey, T)>) -> Change {
-    records.into_iter().fold(change, |change, (key, _)| change.delete(key, Expect::Anything))
+fn with_deletes(change: Change, keys: impl IntoIterator<Item = RecordKey>) -> Change {
+    keys.into_iter().fold(change, |change, key| change.delete(key, Expect::Anything))
 }

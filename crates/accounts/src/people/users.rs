@@ -18,7 +18,7 @@ use triton_metadata::{
 use triton_records::{PositionRecord, RecordKey};
 
 use super::{
-    end_access::{end_sessions, with_end_of_sessions},
+    end_access::{end_credentials, end_sessions, with_end_of_credentials, with_end_of_sessions},
     names::{checked_groups, checked_visible_name, cleaned_name, former_name_key, is_reserved, name_key},
 };
 use crate::{
@@ -243,14 +243,18 @@ pub(crate) async fn edit(accounts: &Accounts, id: UserId, patch: UserPatch) -> R
         if before.value.is_active_admin() && !user.is_active_admin() {
             change = require_other_admin(accounts, &[id], change).await?;
         }
-        if password_hash.is_some() || user.disabled {
+        if password_hash.is_some() {
+            change = with_end_of_credentials(accounts, id, change).await?;
+        } else if user.disabled {
             change = with_end_of_sessions(accounts, id, change).await?;
         }
         Ok::<_, ApiError>((user, Some(change)))
     })
     .await?;
-    if password_hash.is_some() || user.disabled {
-        // Another web service may have started a session at the same moment.
+    // Another request may have created a session or a token at the same moment.
+    if password_hash.is_some() {
+        end_credentials(accounts, id).await?;
+    } else if user.disabled {
         end_sessions(accounts, id).await?;
     }
     if user.disabled || patch.role.is_some() || patch.groups.is_some() {

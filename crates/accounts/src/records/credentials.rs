@@ -4,7 +4,7 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_api::{
     InvitationId, TokenId, UnknownFields, UserId,
-    rest::account::{Role, Scope, Session, Token},
+    rest::account::{Role, SIGN_IN_VALID_FOR, Scope, Session, Token},
 };
 
 use crate::launches::Launch;
@@ -23,7 +23,7 @@ pub(crate) enum SessionKind {
 impl SessionKind {
     pub(crate) fn valid_for(self) -> SignedDuration {
         match self {
-            Self::Password => SignedDuration::from_hours(30 * 24),
+            Self::Password => SIGN_IN_VALID_FOR,
             Self::Provider => SignedDuration::from_hours(7 * 24),
             Self::Launch => SignedDuration::from_hours(12),
         }

@@ -33,8 +33,8 @@ const APPOINTMENTS_MAX: usize = 100;
 
 /// Name the leaders of a group.
 ///
-/// Leaders list its members, invite new viewers, take members out, and create password links for members who are viewers
-/// with a password. Such a link opens the member's account. A leader needs a session, or an API token with all scopes.
+/// Leaders list its members, invite new viewers, take members out, and create or mail password links for members who
+/// are viewers with a password. A leader needs a session, or an API token with all scopes.
 ///
 /// People stop leading when they become viewers or are disabled. Their invitations and password links end then.
 #[utoipa::path(

@@ -2,6 +2,7 @@
 
 use axum::{extract::State, response::IntoResponse};
 use http::{StatusCode, header::LOCATION};
+use serde::de::IgnoredAny;
 use triton_api::{
     Page, ProblemType, TokenId, UnknownFields,
     rest::account::{CreatedToken, NewToken, Scope, TOKEN_PREFIX, Token, route},
@@ -10,7 +11,7 @@ use triton_http::{
     ApiError,
     request::extract::{Json, Path},
 };
-use triton_metadata::journal::{Change, Expect};
+use triton_metadata::journal::{Change, Expect, decide};
 use triton_records::RecordKey;
 
 use crate::{Accounts, identity::SignedIn, people::names::checked_name, records::TokenRecord, secrets};
@@ -40,7 +41,7 @@ pub(super) async fn list_tokens(
 /// Create an API token.
 ///
 /// Programs send it in the header `Authorization: Bearer tt_…` and then act for you, within the scopes of the token. The
-/// answer is the only one that contains the secret.
+/// answer is the only one that contains the secret. A new password ends all your tokens.
 #[utoipa::path(
     post, path = route::TOKENS, tag = "accounts", operation_id = "createToken", request_body = NewToken,
     responses(
@@ -84,10 +85,21 @@ pub(super) async fn create_token(
         created_at: now,
         rest: UnknownFields::new(),
     };
-    accounts.journal().commit(Change::new().put(RecordKey::token(user, id), Expect::Absent, &record)?).await?;
+    commit_token(&accounts, &identity.require_person()?.credential, &record).await?;
     let secret = format!("{TOKEN_PREFIX}{user}{id}{secret}");
     let location = route::TOKEN.replace("{id}", &id.to_string());
     Ok((StatusCode::CREATED, [(LOCATION, location)], Json(CreatedToken { token: record.view(), secret })))
+}
+
+/// Commits a token only while the session or token that creates it exists. Otherwise it could escape a new password.
+async fn commit_token(accounts: &Accounts, credential: &RecordKey, token: &TokenRecord) -> Result<(), ApiError> {
+    decide(accounts.journal(), || async {
+        let ended = || ApiError::new(ProblemType::Unauthorized, "Your session has ended. Sign in again.");
+        let revision = accounts.store().get::<IgnoredAny>(credential).await?.ok_or_else(ended)?.revision;
+        let change = Change::new().require(credential.clone(), Expect::At(revision));
+        Ok(((), Some(change.put(RecordKey::token(token.user_id, token.id), Expect::Absent, token)?)))
+    })
+    .await
 }
 
 /// Revoke an API token.

@@ -65,7 +65,7 @@ pub(super) async fn show_user(
 /// Change a person.
 ///
 /// People can change their own name, password and mail settings. Everything else is for administrators. A new password
-/// ends all sessions of the person, except the one that sent this request.
+/// ends the person's API tokens and playback addresses, and all sessions except the one that sent this request.
 #[utoipa::path(
     patch, path = route::USER, tag = "accounts", operation_id = "editUser",
     params(("id" = UserId, Path, description = "The id of the person.")), request_body = UserPatch,

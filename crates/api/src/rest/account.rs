@@ -1,6 +1,6 @@
 //! The REST types of accounts: people, their sessions and their API tokens.
 
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Deserializer, Serialize};
 use unicode_normalization::UnicodeNormalization as _;
 use utoipa::{
@@ -67,6 +67,9 @@ pub fn folded_name(name: &str) -> String {
     // The lower case of the Turkish letter `İ` contains an invisible dot, which nobody types.
     composed.replace("i\u{307}", "i")
 }
+
+/// The time for which a sign-in with a password lasts.
+pub const SIGN_IN_VALID_FOR: SignedDuration = SignedDuration::from_hours(30 * 24);
 
 /// The name of a group. The type exists only for the API documents.
 #[derive(Debug)]
@@ -197,8 +200,8 @@ pub struct SessionInfo {
     /// The person. Null if nobody is signed in.
     #[schema(required)]
     pub user: Option<User>,
-    /// True if this installation has no accounts and the request comes from the same machine. The caller may do
-    /// everything then.
+    /// True if this installation has no accounts and the request comes from the system user who runs it. The
+    /// caller may do everything then.
     pub open: bool,
     /// True if this installation has no administrator yet.
     pub needs_setup: bool,
@@ -303,7 +306,7 @@ pub struct UserPatch {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Name>)]
     pub display_name: Option<String>,
-    /// The new password. It ends all other sessions of the person.
+    /// The new password. It ends the person's other sessions, API tokens and playback addresses.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<NewPassword>)]
     pub password: Option<String>,

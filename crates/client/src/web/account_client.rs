@@ -3,12 +3,13 @@
 use std::time::Duration;
 
 use http::{Method, header};
+use jiff::Timestamp;
 use triton_api::{
     Page, TokenId, UserId,
     rest::{
         account::{
-            CreatedToken, Credentials, Group, IdentityLink, Invitation, NewInvitation, NewToken, NewUser, Scope,
-            SessionInfo, Token, User, UserPatch, route,
+            CreatedToken, Credentials, Group, IdentityLink, Invitation, NewInvitation, NewToken, NewUser,
+            SIGN_IN_VALID_FOR, Scope, SessionInfo, Token, User, UserPatch, route,
         },
         activity::{self, ActivityPage, ActivityQuery},
         mail::{self, MailTest, MailTestResult},
@@ -31,7 +32,7 @@ use crate::{
 const BULK_TIMEOUT: Duration = Duration::from_secs(600);
 
 impl WebClient {
-    /// Signs in with a password, creates an API token with all scopes, and signs out again.
+    /// Signs in with a password, creates an API token with all scopes that lasts as long as a session, and signs out again.
     pub async fn sign_in(&self, credentials: &Credentials, token_name: &str) -> Result<CreatedToken, ClientError> {
         let session = format!("{}{}", self.origin, route::SESSION);
         let request = self.caller.request(Method::POST, &session).timeout(ANSWER_TIMEOUT).json(credentials);
@@ -40,7 +41,8 @@ impl WebClient {
             answer.headers().get(header::SET_COOKIE).and_then(|cookie| cookie.to_str().ok()?.split(';').next());
         let cookie = cookie.unwrap_or_default().to_owned();
         let tokens = format!("{}{}", self.origin, route::TOKENS);
-        let new = NewToken { name: token_name.to_owned(), scopes: Scope::ALL.to_vec(), expires_at: None };
+        let expires_at = Some(Timestamp::now() + SIGN_IN_VALID_FOR);
+        let new = NewToken { name: token_name.to_owned(), scopes: Scope::ALL.to_vec(), expires_at };
         let request = self.caller.request(Method::POST, &tokens).timeout(ANSWER_TIMEOUT).json(&new);
         let token = self.caller.json(&tokens, request.header(header::COOKIE, &cookie)).await;
         let request = self.caller.request(Method::DELETE, &session).timeout(ANSWER_TIMEOUT);

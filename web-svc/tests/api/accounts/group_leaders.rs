@@ -92,7 +92,7 @@ async fn leader_looks_after_the_members_and_nobody_else() {
     assert_eq!(leader.status(Method::DELETE, &withdraw(&own[0])).await, 204);
     let ida = joined["user"]["id"].as_str().unwrap();
     let link = password_link(&leader, ida).await;
-    assert_eq!(anonymous.json(&link).await["created_by"], "creator");
+    assert_eq!(anonymous.json(&link).await["created_by"], Value::Null, "the leader has only a user name");
     assert_eq!(leader.status(Method::DELETE, &format!("{GROUPS}/members/{ida}?name=7b")).await, 204);
     anonymous.send(Method::POST, &link, json!({"password": PASSWORD}), 404).await;
 
@@ -151,6 +151,41 @@ async fn links_of_a_leader_end_for_good_with_the_right_to_make_them() {
     let account = format!("/api/v1/users/{}", user_id(&admin, "creator").await);
     assert_eq!(admin.status(Method::DELETE, &account).await, 204);
     assert_eq!(statuses(&links).await, [404, 404]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn leader_gets_the_link_only_while_leading_all_groups_of_the_pupil() {
+    let web = TestApp::start(NO_ENCODING).await;
+    let People { anonymous, admin, creator: leader, .. } = class(&web).await;
+    let pupil = user_id(&admin, "viewer").await;
+    let earlier = password_link(&leader, &pupil).await;
+    admin.send(Method::PATCH, "/api/v1/users", json!({"ids": [pupil], "add_groups": ["counselling"]}), 200).await;
+    anonymous.send(Method::POST, &earlier, json!({"password": PASSWORD}), 404).await;
+    leader.send(Method::POST, &format!("/api/v1/users/{pupil}/password-link"), json!({}), 403).await;
+
+    appoint(&admin, "counselling", &["creator"], 200).await;
+    let link = password_link(&leader, &pupil).await;
+    anonymous.send(Method::POST, &link, json!({"password": PASSWORD}), 200).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn leader_gets_no_link_to_what_others_share_with_the_pupil_by_name() {
+    let web = TestApp::start(NO_ENCODING).await;
+    let People { anonymous, admin, owner, creator: leader, .. } = class(&web).await;
+    let pupil = user_id(&admin, "viewer").await;
+    let by_name = json!({"shared_with": {"users": ["viewer"]}});
+    let own = web.video().of(&leader).visibility("private").create().await;
+    leader.send(Method::PATCH, &format!("/api/v1/videos/{own}"), by_name.clone(), 200).await;
+
+    let video = web.video().of(&owner).visibility("private").create().await;
+    let collection = owner.add_collection(json!({"title": "Counselling"})).await;
+    for path in [format!("/api/v1/videos/{video}"), format!("/api/v1/collections/{collection}")] {
+        let earlier = password_link(&leader, &pupil).await;
+        owner.send(Method::PATCH, &path, by_name.clone(), 200).await;
+        anonymous.send(Method::POST, &earlier, json!({"password": PASSWORD}), 404).await;
+        leader.send(Method::POST, &format!("/api/v1/users/{pupil}/password-link"), json!({}), 403).await;
+        owner.send(Method::PATCH, &path, json!({"shared_with": {"users": []}}), 200).await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -8,6 +8,7 @@ mod groups;
 mod leaving_people;
 pub(crate) mod many_people;
 mod moved_people;
+mod new_passwords;
 mod new_site;
 mod people_lists;
 mod personal_data;

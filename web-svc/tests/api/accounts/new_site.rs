@@ -8,7 +8,7 @@ use super::sessions::tritonctl;
 use crate::{
     NO_ENCODING,
     support::{
-        callers::{Caller, PASSWORD, People},
+        callers::{PASSWORD, People},
         test_app::TestApp,
     },
 };
@@ -16,24 +16,17 @@ use crate::{
 const STEPS: &str = "/api/v1/site/next-steps";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn tritonctl_advises_a_closed_audience_until_one_is_chosen() {
-    const ADVICE: &str = "site set --default-visibility internal";
+async fn tritonctl_lists_the_steps_of_a_new_site() {
     let home = tempfile::tempdir().unwrap();
     let web = TestApp::start(NO_ENCODING).await;
     let password = home.path().join("password");
     std::fs::write(&password, PASSWORD).unwrap();
     let run = |line: &str| tritonctl(home.path(), &web, line).1;
-    let audience = async || Caller::anonymous(&web.origin).json("/api/v1/site").await["default_visibility"].take();
-
-    let added = run(&format!("user add anna --role admin --password-file {}", password.display()));
-    assert!(added.contains(ADVICE), "{added}");
-    assert!(audience().await.is_null());
+    run(&format!("user add anna --role admin --password-file {}", password.display()));
     run(&format!("login anna --password-file {}", password.display()));
-    run(ADVICE);
-    assert_eq!(audience().await, "internal");
     let steps = run("site steps");
     assert_eq!(steps.matches("to do").count(), 5, "{steps}");
-    assert!(steps.contains(&format!("{}/help/run/backup", web.origin)) && !steps.contains(ADVICE), "{steps}");
+    assert!(steps.contains(&format!("{}/help/run/backup", web.origin)), "{steps}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

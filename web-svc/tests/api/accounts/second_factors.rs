@@ -87,11 +87,10 @@ async fn second_factor_limits_guesses_and_no_new_password_gets_around_it() {
     app.sign_in(&anonymous, "", 401).await;
     app.sign_in(&anonymous, &app.code(1), 200).await;
 
-    // Somebody who knew the former password cannot finish a set-up later, and lock the person out.
+    // Nobody can finish a set-up that was begun with the former password.
     let pending = Authenticator::begin(&viewer).await.following(web.clock());
-    let (thief, _) = program_of(&viewer).await;
     viewer.send(Method::PATCH, &own_path(&viewer).await, new_password, 200).await;
-    thief.send(Method::PUT, &pending.path, json!({"code": pending.code(0)}), 409).await;
+    anonymous.sign_in("viewer").await.send(Method::PUT, &pending.path, json!({"code": pending.code(0)}), 409).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

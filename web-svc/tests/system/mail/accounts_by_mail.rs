@@ -110,6 +110,19 @@ async fn own_address_needs_the_password_and_a_confirmation() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn leader_mails_a_link_to_a_pupil_with_further_groups() {
+    let server = MailServer::start(&[]).await;
+    let (web, admin) = server.with_app().await;
+    let pupil = add_pupil(&admin, "ida", json!({"groups": ["chess", "counselling"]})).await;
+    let leader = admin.add_person("lena", "creator", &[]).await;
+    admin.send(Method::PUT, "/api/v1/groups/leaders?name=chess", json!({"users": ["lena"]}), 200).await;
+    leader.send(Method::POST, &format!("{pupil}/password-link"), json!({}), 403).await;
+    leader.send(Method::POST, &format!("{pupil}/password-link/mail"), json!({}), 202).await;
+    let link = format!("/api/v1/password-links/{}", token(&server.mail("ida", 1).await, "password"));
+    Caller::anonymous(&web.origin).send(Method::POST, &link, json!({"password": PASSWORD}), 200).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn invitations_and_imports_mail_their_links() {
     let server = MailServer::start(&[]).await;
     let (web, admin) = server.with_app().await;

@@ -33,7 +33,7 @@ use crate::{
     mail::Purpose,
     passwords,
     people::{
-        end_access::{end_sessions, with_end_of_sessions},
+        end_access::{end_credentials, with_end_of_credentials},
         users,
     },
     records::{PasswordLinkRecord, UserRecord},
@@ -43,13 +43,16 @@ use crate::{
 /// Create a link with which a person chooses a password.
 ///
 /// It works once, for 14 days, and replaces an earlier link. The present password works until the person uses the link.
-/// The leaders of a group can do this for its members who are viewers with a password.
+///
+/// The leaders of a group can do this for its members who are viewers with a password. They must lead all the person's groups,
+/// and manage everything that the person has handed in or got by name. The person must be in no course of a learning platform.
+/// Otherwise, leaders can only mail a link.
 #[utoipa::path(
     post, path = route::USER_PASSWORD_LINK, tag = "accounts", operation_id = "createPasswordLink",
     params(("id" = UserId, Path, description = "The id of the person.")),
     responses(
         (status = 201, description = "The new link.", body = PasswordLink),
-        (status = 403, description = "Only administrators and the person's group leaders can do this, and only for other people."),
+        (status = 403, description = "Only administrators and the leaders of all the person's groups can do this, and only for other people."),
         (status = 404, description = "The person does not exist."),
         (status = 409, description = "The person is disabled."),
     )
@@ -65,7 +68,16 @@ pub(crate) async fn create_password_link(
     if identity.user_id() == Some(id) {
         return Err(ApiError::new(ProblemType::Forbidden, "Change your own password under Your account."));
     }
-    authority.over_password(accounts.user(id).await?.as_ref())?;
+    let person = accounts.user(id).await?;
+    let is_leader = authority.over_password(person.as_ref())?.is_some();
+    if is_leader
+        && let Some(person) = &person
+        && !accounts.is_only_led_by(person, identity.user_id()).await?
+    {
+        let detail = "This person has access to more than the groups that you lead, and the link would open all of it. \
+                      Send them a link by e-mail, or ask an administrator.";
+        return Err(ApiError::new(ProblemType::Forbidden, detail));
+    }
     let ids = [id];
     let changed = users::edit_many(&accounts, &ids, |user| {
         let appointment = authority.over_password(Some(&*user))?.map(|appointment| appointment.id.clone());
@@ -97,7 +109,7 @@ pub(crate) async fn show_password_link(
     let (user, link) = find(&accounts, &token).await?;
     let UserRecord { name, display_name, .. } = user.value;
     let created_by = match link.and_then(|link| link.created_by) {
-        Some(id) => accounts.user(id).await?.map(|maker| maker.display_name),
+        Some(id) => accounts.user(id).await?.and_then(|maker| maker.chosen_name()),
         None => None,
     };
     Ok(Json(OpenPasswordLink { name, display_name, created_by }))
@@ -105,8 +117,8 @@ pub(crate) async fn show_password_link(
 
 /// Choose a password with a link.
 ///
-/// This ends all sessions of the person, and signs them in. People with a second factor have to sign in themselves
-/// afterwards, with the new password and a code.
+/// This ends the person's sessions, API tokens and playback addresses, and signs them in. People with a second factor have
+/// to sign in themselves afterwards, with the new password and a code.
 #[utoipa::path(
     post, path = route::PASSWORD_LINK, tag = "accounts", operation_id = "usePasswordLink",
     params(("token" = String, Path, description = "The last part of the link's address.")),
@@ -140,12 +152,12 @@ pub(crate) async fn use_password_link(
         }
         user.set_password(password_hash.clone());
         let change = Change::new().put(RecordKey::user(user.id), Expect::At(revision), &user)?;
-        let change = with_end_of_sessions(&accounts, user.id, change).await?;
+        let change = with_end_of_credentials(&accounts, user.id, change).await?;
         Ok::<_, ApiError>((user, Some(change)))
     })
     .await?;
-    // Another web service may have started a session at the same moment.
-    end_sessions(&accounts, user.id).await?;
+    // Another request may have created a session or a token at the same moment.
+    end_credentials(&accounts, user.id).await?;
     if let Some(person) = accounts.identity_of(user.id).await? {
         accounts.note(&person, vec![NotedChange::of_people("password-chosen", None, None)]).await;
     }
@@ -186,5 +198,5 @@ async fn find(accounts: &Accounts, token: &str) -> Result<(Stored<UserRecord>, O
     let user = users::find(accounts, id).await?.ok_or_else(absent)?;
     let link = user.value.password_link.clone().ok_or_else(absent)?;
     let is_right = links::is_same_secret(given, &secret(accounts, &user.value, &link).await?);
-    if is_right && accounts.password_link_works(&user.value).await? { Ok((user, Some(link))) } else { Err(absent()) }
+    if is_right && accounts.password_link_opens(&user.value).await? { Ok((user, Some(link))) } else { Err(absent()) }
 }
