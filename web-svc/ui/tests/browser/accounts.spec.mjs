@@ -174,7 +174,7 @@ test('an invitation creates one account', async ({ admin, openSession }) => {
 
   await test.step('the guest chooses a free name', async () => {
     await guest.page.goto(link);
-    await expect(guest.page.getByRole('heading', { name: `${ADMIN.name} invited you` })).toBeVisible();
+    await expect(guest.page.getByRole('heading', { name: 'You are invited' })).toBeVisible();
     await guest.page.getByLabel('Your name').fill('Nora');
     await expect(userNameField(guest.page)).toHaveValue('nora');
     await userNameField(guest.page).fill(ADMIN.name);

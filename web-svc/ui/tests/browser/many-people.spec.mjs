@@ -212,7 +212,7 @@ test('a teacher leads a class: an invitation, a password link, and a pupil who l
     await admin.visit('/people');
     await button(admin.page, 'Groups').click();
     await button(dialog, 'Leaders of 5c').click();
-    await expect(dialog.getByText('Such a link opens the account')).toBeVisible();
+    await expect(dialog.getByText('Other viewers get their link by e-mail')).toBeVisible();
     await dialog.getByLabel('Ada Vogt').check();
     await admin.audit('people-leaders');
     await button(dialog, 'Save').click();
@@ -234,6 +234,14 @@ test('a teacher leads a class: an invitation, a password link, and a pupil who l
     await pickForPerson(page, 'Noah Kaya', 'Password link');
     await page.goto(await page.getByRole('textbox', { name: 'Password link' }).inputValue());
     await expect(page.getByText('Ada Vogt made this link for you.')).toBeVisible();
+  });
+
+  await test.step('the teacher gets no link for a pupil with a further group', async () => {
+    const [noah] = (await admin.send('GET', '/users?q=noah')).items;
+    await admin.send('PATCH', `/users/${noah.id}`, { groups: ['5c', 'counselling'] });
+    await teacher.visit('/classes');
+    await pickForPerson(page, 'Noah Kaya', 'Password link');
+    await expect(page.getByText('Noah Kaya has access to more than your groups')).toBeVisible();
   });
 
   await test.step('the teacher takes a pupil out', async () => {

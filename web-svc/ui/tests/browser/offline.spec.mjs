@@ -1,6 +1,6 @@
 /** A worker watches a lesson while she browses, or in a tunnel on a phone that colleagues use, too. */
 
-import { button } from './support/everyday-steps.mjs';
+import { button, pickFromAccountMenu } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
 import { pauseAt, playFrom, setSpeed, untilLoaded } from './support/playback.mjs';
 import { preventAutoplay } from './support/autoplay.mjs';
@@ -97,4 +97,21 @@ test('work without a connection counts after the next visit, and only for its pe
     await expect(page.getByText('You are offline')).toHaveCount(0);
     expect((await read(`/videos/${video}/comments`)).items).toMatchObject([{ text: QUESTION, private: true }]);
   });
+});
+
+test('signing out asks about an unsent text, and leaves nothing in the browser', async ({ training: { video }, openSession }) => {
+  const pupil = await openSession({ as: ADA });
+  const { page } = pupil;
+  const field = page.getByLabel('Ask a question, or write a comment');
+  await pupil.visit(`/v/${video}`);
+  await field.fill(QUESTION);
+  await pickFromAccountMenu(page, 'Sign out');
+  await button(page, 'Stay signed in').click();
+  await expect(field).toHaveValue(QUESTION);
+
+  await pickFromAccountMenu(page, 'Sign out');
+  await pupil.picture('sign-out-question');
+  await button(page, 'Discard and sign out').click();
+  await page.waitForURL((url) => !url.pathname.startsWith('/v/'));
+  expect(await page.evaluate(() => Object.keys(localStorage).filter((key) => key.startsWith('kept:')))).toEqual([]);
 });

@@ -40,7 +40,7 @@ test('a stranger gets an account and comments, and an administrator removes the 
     await expect(admin.page.getByRole('link', { name: 'Moderation' })).toBeVisible();
     await admin.visit(`/v/${id}`);
     await pick(admin.page, 'Options for the comments', 'Let visitors read new comments');
-    await expect(admin.page.getByText('Everyone can read this with your name')).toBeVisible();
+    await expect(admin.page.getByText('Visitors see no name until you choose one')).toBeVisible();
   });
 
   await test.step('the stranger asks for an account', async () => {

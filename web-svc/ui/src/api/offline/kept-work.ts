@@ -17,6 +17,9 @@ const inMemory = new Map<string, string>();
 /** The first account that has worked in this document. The work stays theirs if their session ends. */
 let owner: string | undefined;
 
+/** True after signing out. Players and forms would otherwise store their work again while the page closes. */
+let isDiscarded = false;
+
 /** Returns false if the person who has worked in this document is signed out, or if somebody else is signed in. */
 export function isOwnerSignedIn(): boolean {
   const account = session.hasAccount ? session.user?.id : undefined;
@@ -26,7 +29,7 @@ export function isOwnerSignedIn(): boolean {
 
 /** Null removes the entry. Returns false if the entry would not survive a reload. */
 export function keep(key: string, value: unknown): boolean {
-  if (!isOwnerSignedIn() && session.hasAccount) return false;
+  if (isDiscarded || (!isOwnerSignedIn() && session.hasAccount)) return false;
   const text = value === null ? null : JSON.stringify({ at_ms: Date.now(), value } satisfies Entry);
   const isStored = saveChoice(ownKey(key), text);
   if (isStored || text === null) inMemory.delete(ownKey(key));
@@ -49,6 +52,13 @@ export function keptKeys(start: string): string[] {
 /** Returns a key that no other tab uses. Such keys sort by their age. */
 export function newKey(start: string): string {
   return `${start}${Date.now()}-${Math.random().toString(36).slice(2)}`;
+}
+
+/** Deletes the work of a person who has signed out. This document keeps nothing from then on. */
+export function discardWork(person: string): void {
+  isDiscarded = true;
+  inMemory.clear();
+  for (const key of choiceKeys(`${PREFIX}${person}:`)) saveChoice(key, null);
 }
 
 /** Also covers people who never return to this browser. */

@@ -46,6 +46,11 @@ export function forgetReport(name: string): void {
   keep(PREFIX + name, null);
 }
 
+/** Returns true if the browser keeps more than reports. Only its author can decide to send such work. */
+export function hasUnsentTexts(): boolean {
+  return keptKeys('').some((key) => !key.startsWith(PREFIX));
+}
+
 /** Sends the kept reports of the person who is signed in. */
 export async function deliverReports(): Promise<void> {
   const keys = keptKeys(PREFIX).filter((key) => !inFlight.has(key));

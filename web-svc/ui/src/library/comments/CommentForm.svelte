@@ -16,13 +16,15 @@
     text?: string;
     /** True shows the notice that visitors will read the text. `onSend` learns if it was shown. */
     isPublic?: boolean;
+    /** The name that visitors will read, if they get one. */
+    publicName: string | null | undefined;
     onSend(text: string, isPublic: boolean): Promise<void>;
     /** A form that can be cancelled takes the focus. */
     onCancel?(): void;
     /** Further choices. */
     children?: Snippet;
   }
-  let { label, action, text = $bindable(''), isPublic = false, onSend, onCancel, children }: Props = $props();
+  let { label, action, text = $bindable(''), isPublic = false, publicName, onSend, onCancel, children }: Props = $props();
 
   const attempt = new Attempt();
   let field: HTMLTextAreaElement | undefined = $state();
@@ -80,7 +82,7 @@
     bind:value={text}
     bind:this={field}
     onkeydown={sendWithKeys}></textarea>
-  {#if isPublic}<p class="muted">{m.comments_public_notice()}</p>{/if}
+  {#if isPublic}<p class="muted">{publicName ? m.comments_public_as({ name: publicName }) : m.comments_public_unnamed()}</p>{/if}
   <div class="row">
     {@render children?.()}
     <div class="form-buttons">

@@ -143,6 +143,7 @@
         action={m.shell_save()}
         bind:text={draft}
         isPublic={comment.public && open.page?.discussion.public}
+        publicName={open.page?.public_name}
         onSend={save}
         onCancel={() => (isEditing = false)}
       />

@@ -72,6 +72,7 @@
   label={isFeedback && isPrivate ? m.comments_write_feedback() : m.comments_write()}
   action={m.comments_send()}
   isPublic={discussion.public && !isPrivate}
+  publicName={open.page?.public_name}
   bind:text
   bind:this={form}
   onSend={send}

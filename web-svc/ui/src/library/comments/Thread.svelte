@@ -47,6 +47,7 @@
             label={m.comments_reply_to({ name: authorOf(thread) })}
             action={m.comments_reply()}
             isPublic={thread.public && open.page?.discussion.public}
+            publicName={open.page?.public_name}
             bind:text={draft}
             onSend={reply}
             onCancel={() => (open.replyingTo = null)}

@@ -13,7 +13,7 @@
   import Tokens from './Tokens.svelte';
   import YourData from './YourData.svelte';
 
-  /** A new password or second factor ends all other sessions, so their list has to be loaded again. */
+  /** A new password or second factor ends other sessions or API tokens, so their lists have to be loaded again. */
   let changes = $state(0);
 </script>
 
@@ -34,7 +34,7 @@
       </div>
       <div>
         {#key changes}<Sessions />{/key}
-        <Tokens user={session.user} />
+        {#key changes}<Tokens user={session.user} />{/key}
         <JoinedPlatforms user={session.user} />
         <YourData user={session.user} />
       </div>

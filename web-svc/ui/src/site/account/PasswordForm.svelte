@@ -32,7 +32,7 @@
   <input type="text" autocomplete="username" value={user.name} readonly hidden />
   <PasswordField label={m.account_current_password()} bind:value={current} />
   <PasswordField label={m.people_new_password()} isNew bind:value={password} />
-  <p class="muted">{m.account_other_devices()}</p>
+  <p class="muted">{m.account_password_ends_access()}</p>
   {#if attempt.error}<Notice error={attempt.error} />{/if}
   <div><button class="button" type="submit" disabled={attempt.busy}>{m.account_change_password()}</button></div>
 </form>

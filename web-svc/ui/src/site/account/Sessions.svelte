@@ -55,7 +55,7 @@
 <section class="panel" aria-labelledby={titleId}>
   <div>
     <h2 id={titleId}>{m.account_sessions()}</h2>
-    <p class="muted">{m.account_sessions_hint()}</p>
+    <p class="muted">{m.account_sessions_advice()}</p>
   </div>
   {#if loading.error}
     <Notice error={loading.error}><TryAgain onLoad={load} /></Notice>

@@ -23,7 +23,7 @@
   let password = $state('');
   /** Undefined while the page counts, and null if the number is unknown. */
   let openCount = $state<number | null>();
-  let audience = $state<Visibility | null>(site.current.default_visibility === 'private' ? 'private' : 'internal');
+  let audience = $state<Visibility>(site.current.default_visibility === 'internal' ? 'internal' : 'private');
   /** Somebody who chooses a public site wants to keep its videos public. */
   let closesVideos = $derived(audience !== 'public');
   /** The work that follows the creation of the account. It can be repeated after a failure. */
@@ -72,11 +72,11 @@
     <a class="button primary" href={session.user ? '/' : loginPath()}>{session.user ? m.shell_go_home() : m.shell_sign_in()}</a>
   </Entrance>
 {:else if session.known && !session.open && !token}
-  <Entrance title={m.account_first_admin()} hint={m.account_first_admin_hint()} {picture} />
+  <Entrance title={m.account_first_admin()} hint={m.account_first_admin_address()} {picture} />
 {:else if session.known}
   <Entrance
     title={session.open ? m.shell_protect() : m.account_running()}
-    hint={session.open ? m.account_protect_hint() : m.account_running_hint()}
+    hint={session.open ? m.account_protect_why() : m.account_running_hint()}
     {picture}
   >
     <form onsubmit={submit} {@attach focusFirstEmpty}>

@@ -118,7 +118,7 @@
     <CopyField label={m.people_new_password()} value={password} />
     <div class="buttons"><button class="button primary" type="button" onclick={() => (open = false)}>{m.shell_done()}</button></div>
   {:else}
-    {@render question(m.people_new_password_hint({ name }), m.people_keep_password())}
+    {@render question(m.people_new_password_effect({ name }), m.people_keep_password())}
   {/if}
 </Dialog>
 

@@ -1,7 +1,6 @@
 <script lang="ts">
   import { CircleQuestionMark, Info, LogOut, Scale, Settings, ShieldCheck, User } from 'lucide';
   import { MediaQuery } from 'svelte/reactivity';
-  import { explain } from '../../../api/problem';
   import Avatar from '../../../components/Avatar.svelte';
   import Icon from '../../../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../../../components/menu/Menu.svelte';
@@ -9,7 +8,6 @@
   import { language, languageChoices } from '../../../utilities/language.svelte';
   import { session } from '../../../api/session.svelte';
   import { themeChoice, type Theme } from '../../../utilities/theme.svelte';
-  import { toaster } from '../../../utilities/toast.svelte';
   import { m } from '../../../paraglide/messages';
   import { site } from '../../../components/branding/site.svelte';
   import { places } from '../places';
@@ -17,6 +15,7 @@
   const user = $derived(session.hasAccount ? session.user : null);
   const isPhone = new MediaQuery('max-width: 39.99rem');
   const label = $derived(user ? m.shell_account({ name: user.display_name }) : m.shell_settings());
+  let SignOut: typeof import('../../../site/account/SignOut.svelte').default | null = $state.raw(null);
 
   const entries: MenuEntry[] = $derived([
     {
@@ -68,11 +67,10 @@
 
   async function signOut(): Promise<void> {
     try {
+      SignOut = (await import('../../../site/account/SignOut.svelte')).default;
+    } catch {
+      // After an update of the server, the file is gone. Signing out must still work.
       await session.signOut();
-    } catch (error) {
-      // The server could not end the session, but this browser has lost its cookie.
-      void session.load();
-      toaster.show(explain(error).what);
     }
   }
 </script>
@@ -80,3 +78,4 @@
 <Menu {label} {entries}>
   {#if user}<Avatar name={user.display_name} />{:else}<Icon icon={session.open ? User : Settings} />{/if}
 </Menu>
+{#if SignOut && user}<SignOut person={user.id} onStay={() => (SignOut = null)} />{/if}

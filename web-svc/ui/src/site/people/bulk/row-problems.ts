@@ -44,6 +44,7 @@ const NOTES: Record<string, ((inputs: { value: string; context: string }) => str
   'guessed-role': ({ value, context }) => m.people_note_guessed_role({ value, context: roleName(context as Role) }),
   'unclear-date': m.people_note_unclear_date,
   'bad-email': m.mail_note_bad_address,
+  'unmatched-email': m.people_note_unmatched_email,
   'left-out': m.people_note_left_out,
   'keeps-account': m.people_note_keeps_account,
 };

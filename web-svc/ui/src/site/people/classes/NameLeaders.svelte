@@ -48,12 +48,7 @@
 
 <form class="form" onsubmit={submit}>
   <strong>{m.people_leaders_of({ group })}</strong>
-  <div class="notice warning">
-    <div>
-      <strong>{m.people_leaders_warning()}</strong>
-      <p>{m.people_leaders_hint()}</p>
-    </div>
-  </div>
+  <p class="muted">{m.people_leaders_rights()}</p>
   {#if candidates.length > SHOWN_MAX}
     <input class="input" type="search" aria-label={m.people_find_leader()} placeholder={m.people_find_leader()} bind:value={text} />
   {/if}
