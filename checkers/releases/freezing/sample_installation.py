@@ -76,14 +76,15 @@ class Videos(dict):
 
 def store_videos(anonymous, videos, expected):
     add, clips = videos.add, videos.clips
-    path = add(anonymous, "public", "long", "Vorlesung 1.mkv", description="First line\nZweite Zeile: Häuser")
+    description = "First line\nZweite Zeile: Häuser"
+    path = add(anonymous, "public", "long", "Vorlesung 1.mkv", description=description, visibility="public")
     anonymous.json(path, "PATCH", {"title": "Edited: Größe 東京タワー 🎬"})
     put_captions(anonymous, path, SUBRIP.format("Hello zebra"))
     vtt = "WEBVTT\n\n00:00.200 --> 00:00.900\n[Musik] Grüße\n".encode()
     anonymous.succeed("PUT", f"{path}/captions/de?label=Deutsch%20UT&kind=captions", vtt, {"Content-Type": "text/vtt"})
     add(anonymous, "unlisted", "padded", "two parts.mp4", visibility="unlisted")
     add(anonymous, "private", "short", "private.mp4", title="Private", visibility="private")
-    add(anonymous, "sound", "sound", "sound.m4a", title="Only sound")
+    add(anonymous, "sound", "sound", "sound.m4a", title="Only sound", visibility="public")
     gone = add(anonymous, "deleted", "short", "deleted.mp4")
     anonymous.succeed("DELETE", gone + "?now=true")
     del videos["deleted"]

@@ -1,7 +1,7 @@
 """Makes the portal a public site: channels and their followers, the front page, and visitors who take part."""
 
 from freezing.lasting import FAR_FUTURE
-from freezing.sample_installation import Videos, token_of
+from freezing.sample_installation import Videos
 from programs import Client, send_upload, wait_for
 from stored.video_files import sha256
 
@@ -21,12 +21,11 @@ def store_public_site(
     collection = store_front_page(clients, videos)
     store_announcements(clients, portal)
     store_taking_part(anonymous, clients, videos)
-    links = store_links(anonymous, mira, videos, portal)
     video = f"/api/v1/videos/{videos['published later']['id']}"
     portal["searches"].append({"path": "/api/v1/channels?q=builds", "finds": "mira-builds"})
     return {
         "anna": ["/api/v1/site", "/api/v1/reports", "/api/v1/streams"],
-        "mira": [collection, "/api/v1/streams", links, f"{video}/comments"],
+        "mira": [collection, "/api/v1/streams", f"{video}/comments"],
         "finn": ["/api/v1/channels?followed=true", "/api/v1/collections?pinned=true", f"{video}/like"],
         "lea": ["/api/v1/channels?followed=true", f"{video}/like"],
         "visitor": [
@@ -128,14 +127,3 @@ def store_taking_part(anonymous: Client, clients: dict[str, Client], videos: Vid
     view = {"begins_view": True, "played": [{"start_ms": 0, "end_ms": 1000}]}
     anonymous.succeed("POST", anonymous.json(path)["playback"]["played"], view)
     wait_for("the view", lambda: anonymous.json(path).get("views") == 1)
-
-
-def store_links(anonymous: Client, mira: Client, videos: Videos, portal: dict) -> str:
-    """Adds a link that never ends. Its password protects nothing, because the video is public. Returns its list."""
-    video = videos["without an audience"]["id"]
-    path = f"/api/v1/videos/{video}/links"
-    link = {"name": "Customers", "password": "frozen password of the link"}
-    token = token_of(mira.json(path, "POST", {**link, "download": True}))
-    wrong = anonymous.request("POST", f"/api/v1/links/{token}", {"password": "wrong"})[0]
-    portal["links"] = [{**link, "token": token, "video": video, "wrong_password_status": wrong}]
-    return path
