@@ -82,6 +82,7 @@ pub(super) async fn run(session: &Session, destination: &Destination, options: O
         if !is_owner(destination, &installation, options).await? {
             destination.set_owner(installation.id).await?;
         }
+        destination.check_private().await?;
         Copier::new(session, destination, options).back_up().await
     };
     let report = lock::locked(destination, session.output, || Box::pin(create())).await?;

@@ -8,7 +8,7 @@ use rustix::fs::{Advice, fadvise};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::value::RawValue;
 use triton_api::{BlobHash, rest::backup::BackupFile};
-use triton_s3::{BACKUP_MARKER, S3Prefix, S3Settings, STORAGE_MARKER};
+use triton_s3::{BACKUP_MARKER, CLOSING_ADVICE, S3Prefix, S3Settings, STORAGE_MARKER};
 use uuid::Uuid;
 
 use super::encryption::{self, AGE_SUFFIX, Key};
@@ -136,6 +136,18 @@ impl Destination {
         storage.map_or(Ok(()), |storage| {
             Err(Failure::Failed(format!("{self} overlaps with the storage in {storage}. {advice}.")))
         })
+    }
+
+    /// Refuses to put unencrypted backups into a bucket that anybody can read. The destination must have its marker.
+    pub(super) async fn check_private(&self) -> Result<(), Failure> {
+        let Some(s3) = self.s3.as_ref().filter(|_| self.key.is_none()) else { return Ok(()) };
+        let path = BACKUP_MARKER.into();
+        let read = async { self.store.get(&path).await?.bytes().await };
+        let marker = read.await.map_err(|error| self.failed("read", &error))?;
+        if s3.shows_to_strangers(&path, &marker).await {
+            return Err(Failure::Failed(format!("Anybody can read {self} without keys. {CLOSING_ADVICE}.")));
+        }
+        Ok(())
     }
 
     /// The installation to which the destination belongs.

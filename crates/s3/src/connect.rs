@@ -199,7 +199,7 @@ impl S3Prefix {
     }
 
     /// The same prefix, as a stranger without keys sees it.
-    pub fn without_keys(&self) -> Result<Self, ConnectError> {
+    pub(crate) fn without_keys(&self) -> Result<Self, ConnectError> {
         let mut settings = S3Settings::clone(&self.settings);
         settings.variables.push((Key::SkipSignature, "true".to_owned()));
         settings.connect(&self.address)

@@ -5,6 +5,7 @@
 mod connect;
 mod neighbours;
 mod paging;
+mod public_access;
 mod s3_address;
 mod s3_error;
 mod storage_class;
@@ -13,6 +14,7 @@ mod virtual_host;
 pub use self::{
     connect::{ConnectError, S3Prefix, S3Settings},
     neighbours::{BACKUP_MARKER, STORAGE_MARKER},
+    public_access::CLOSING_ADVICE,
     s3_address::{AddressError, S3Address},
     s3_error::S3Error,
     storage_class::{StorageClass, StorageClassError},

@@ -76,7 +76,7 @@ impl Cluster {
             address: bucket.address().to_string(),
             answers: !matches!(trouble, Some(Trouble::NoAnswer(_))),
             problem: trouble.map(|trouble| trouble.text().to_owned()),
-            is_public: bucket.is_public(),
+            is_public: false,
             usage: self.records.bucket_usage().await?,
         }))
     }

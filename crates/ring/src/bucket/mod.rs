@@ -35,7 +35,7 @@ use thiserror::Error;
 use tokio::time::timeout;
 use triton_api::BlobKey;
 use triton_http::Clock;
-use triton_s3::{ConnectError, S3Address, S3Error, S3Prefix, StorageClass};
+use triton_s3::{CLOSING_ADVICE, ConnectError, S3Address, S3Error, S3Prefix, StorageClass};
 
 pub use self::bucket_folders::{Folder, Listed};
 use self::write_window::WriteWindow;
@@ -59,7 +59,6 @@ struct Shared {
     s3: S3Prefix,
     /// True if the server refuses to overwrite an object when it is asked to.
     has_conditional_writes: bool,
-    is_public: bool,
     window: WriteWindow,
     is_fenced: AtomicBool,
     has_failed_write: AtomicBool,
@@ -83,6 +82,9 @@ pub enum BucketError {
     /// The server answers, but not as S3 does.
     #[error("the server of {address} cannot store videos, because it {fault}. Check proxies in front of it")]
     Unfit { address: S3Address, fault: &'static str },
+    /// The server has returned an object without keys.
+    #[error("anybody can read {address} without keys, including private videos. {CLOSING_ADVICE}")]
+    Public { address: S3Address },
     /// The prefix contains another one that is in use, or lies inside it.
     #[error("{address} overlaps with {purpose} in {other}. Neither prefix may contain the other: choose separate ones")]
     Overlap { address: S3Address, purpose: &'static str, other: S3Address },
@@ -107,11 +109,6 @@ impl Bucket {
     /// The bucket and the prefix.
     pub fn address(&self) -> &S3Address {
         self.shared.s3.address()
-    }
-
-    /// Returns true if anybody could read an object without keys when the bucket was opened.
-    pub fn is_public(&self) -> bool {
-        self.shared.is_public
     }
 
     /// Refuses all changes of blobs while the prefix belongs to another installation, or allows them again.

@@ -20,24 +20,21 @@ use super::{
 const CONTENT: Bytes = Bytes::from_static(b"TritonTube tries this bucket at every start.");
 
 impl Bucket {
-    /// Connects to a prefix, and tries put, ranged get, list and delete. Refuses a prefix that overlaps with backups
-    /// or lies inside another storage. Does not look at the owner.
+    /// Connects to a prefix, and tries put, ranged get, list and delete. Refuses a prefix that anybody can read, that
+    /// overlaps with backups, or that lies inside another storage. Does not look at the owner.
     pub async fn open(settings: S3Settings, address: &S3Address) -> Result<Self, BucketError> {
         let s3 = settings.for_serving().locate_bucket(address).await?.connect(address)?;
-        let untried = Self::new(s3.clone(), false, false);
+        let untried = Self::new(s3.clone(), false);
         let folder = Path::from(Folder::Probes.name()).join(Uuid::new_v4().simple().to_string());
         let paths = ["plain", "conditional"].map(|name| folder.clone().join(name));
         untried.put_probe(&paths[0]).await?;
         let tried = Box::pin(untried.try_requests(&folder, &paths)).await;
         let deleted = untried.try_delete(&paths).await;
-        let (has_conditional_writes, is_public) = tried?;
+        let has_conditional_writes = tried?;
         deleted?;
         untried.check_neighbours().await?;
         tracing::info!(%address, has_conditional_writes, "the S3 server works");
-        if is_public {
-            tracing::warn!(%address, "anybody can read the bucket without keys, including private videos");
-        }
-        Ok(Self::new(s3, has_conditional_writes, is_public))
+        Ok(Self::new(s3, has_conditional_writes))
     }
 
     /// Returns true if the server has conditional writes. Otherwise each write takes a lock.
@@ -60,11 +57,10 @@ impl Bucket {
         Ok(())
     }
 
-    fn new(s3: S3Prefix, has_conditional_writes: bool, is_public: bool) -> Self {
+    fn new(s3: S3Prefix, has_conditional_writes: bool) -> Self {
         let shared = Shared {
             s3,
             has_conditional_writes,
-            is_public,
             window: WriteWindow::new(),
             is_fenced: AtomicBool::new(false),
             has_failed_write: AtomicBool::new(false),
@@ -77,18 +73,17 @@ impl Bucket {
         written.map_err(self.failed("put an object"))
     }
 
-    /// Returns if the server has conditional writes, and if the bucket is public.
-    async fn try_requests(&self, folder: &Path, [written, new]: &[Path; 2]) -> Result<(bool, bool), BucketError> {
+    /// Returns true if the server has conditional writes.
+    async fn try_requests(&self, folder: &Path, [written, new]: &[Path; 2]) -> Result<bool, BucketError> {
         self.try_range(written).await?;
         let listed = self.shared.s3.list(folder).try_collect::<Vec<_>>().await.map_err(self.failed("list objects"))?;
         if listed.is_empty() {
             return Err(self.unfit("does not list an object that was just written"));
         }
-        let has_conditional_writes =
-            self.try_create(new).await? == Some(true) && self.try_create(written).await? == Some(false);
-        let stranger = self.shared.s3.without_keys()?;
-        let public = self.ask(async { stranger.objects().get(written).await?.bytes().await }).await;
-        Ok((has_conditional_writes, public.is_ok_and(|content| content == CONTENT)))
+        if self.shared.s3.shows_to_strangers(written, &CONTENT).await {
+            return Err(BucketError::Public { address: self.address().clone() });
+        }
+        Ok(self.try_create(new).await? == Some(true) && self.try_create(written).await? == Some(false))
     }
 
     async fn try_range(&self, path: &Path) -> Result<(), BucketError> {

@@ -30,7 +30,7 @@ async fn seaweedfs_keeps_the_contract_with_conditional_writes_and_with_locks() {
         let mut variables = s3.variables();
         variables.extend((!is_conditional).then(|| ("AWS_CONDITIONAL_PUT", "disabled".to_owned())));
         let bucket = open(S3Settings::from_variables(variables).with_page_keys(7), prefix).await;
-        assert_eq!((bucket.has_conditional_writes(), bucket.is_public()), (is_conditional, false));
+        assert_eq!(bucket.has_conditional_writes(), is_conditional);
         contract(&Ring::in_bucket(bucket.clone())).await;
         listing_has_every_key_once(&bucket).await;
     }

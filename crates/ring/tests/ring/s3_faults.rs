@@ -30,6 +30,7 @@ async fn start_names_the_request_that_fails_and_no_key() {
         (Quirk::DropsMetadata, "does not keep the metadata"),
         (Quirk::RepeatsPages, "repeats the pages"),
         (Quirk::KnowsNothing, "Create the bucket"),
+        (Quirk::IsPublic, "Remove the bucket's public policy"),
     ] {
         let mock = S3Mock::start(quirk).await;
         let error = Bucket::open(mock.settings(), &"s3://bucket/p".parse().unwrap()).await.unwrap_err();
@@ -38,13 +39,12 @@ async fn start_names_the_request_that_fails_and_no_key() {
 }
 
 #[tokio::test]
-async fn start_finds_out_about_conditions_and_public_access_and_leaves_nothing() {
-    for (quirk, expected) in
-        [(Quirk::None, (true, false)), (Quirk::RefusesConditions, (false, false)), (Quirk::IsPublic, (true, true))]
-    {
+async fn start_finds_out_about_conditions_and_leaves_nothing() {
+    // An answer to a stranger that lacks the object does not show that the bucket is public.
+    for (quirk, expected) in [(Quirk::None, true), (Quirk::RefusesConditions, false), (Quirk::GreetsStrangers, true)] {
         let mock = S3Mock::start(quirk).await;
         let bucket = Bucket::open(mock.settings(), &"s3://bucket".parse().unwrap()).await.unwrap();
-        assert_eq!((bucket.has_conditional_writes(), bucket.is_public()), expected);
+        assert_eq!(bucket.has_conditional_writes(), expected);
         assert!(mock.state().objects.is_empty());
     }
 }

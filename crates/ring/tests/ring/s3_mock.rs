@@ -28,6 +28,8 @@ pub enum Quirk {
     DropsMetadata,
     IgnoresRanges,
     IsPublic,
+    /// Answers requests without keys with a page and 200.
+    GreetsStrangers,
     /// Refuses this method with 403. `GET` stands for listings.
     Denies(Method),
     /// Stores the next object, and answers 500.
@@ -122,6 +124,9 @@ impl State {
             return StatusCode::FORBIDDEN.into_response();
         }
         let is_denied = self.quirk == Quirk::Denies(method.clone()) && (method != Method::GET || path.is_empty());
+        if !headers.contains_key("authorization") && self.quirk == Quirk::GreetsStrangers {
+            return "Please sign in".into_response();
+        }
         if is_denied || !headers.contains_key("authorization") && self.quirk != Quirk::IsPublic {
             let message = format!("<Error><Code>AccessDenied</Code><Message>Not for {ACCESS_KEY}</Message></Error>");
             return (StatusCode::FORBIDDEN, message).into_response();

@@ -120,3 +120,20 @@ fn copy_catalog(from: &Path, to: &Path) {
         }
     }
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn public_bucket_gets_neither_videos_nor_backups_until_it_is_closed() {
+    let Some(fixture) = Fixture::start().await else { return };
+    let policy = r#"{"Version": "2012-10-17", "Statement": [
+        {"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::bucket/*"}]}"#;
+    fixture.s3.request("PUT", "?policy=", policy.as_bytes()).unwrap();
+    let advice = "Remove the bucket's public policy";
+    expect(fixture.web_svc(&fixture.dir.path().join("data"), START), 1, advice);
+    let web = WebService::start(NO_ENCODING).await;
+    expect(fixture.tritonctl(&web, "backup create s3://bucket/backups"), 1, advice);
+    assert_eq!(fixture.keys("backups/"), ["tritontube-backup.json"]);
+
+    fixture.s3.request("DELETE", "?policy=", b"").unwrap();
+    expect(fixture.tritonctl(&web, "backup create s3://bucket/backups"), 0, "");
+    fixture.web(STORAGE, NO_ENCODING).await;
+}

@@ -4,7 +4,7 @@ use triton_api::rest::{
     cluster::BucketStatus,
     health::{
         Finding,
-        Severity::{Critical, Good, Warning},
+        Severity::{Critical, Good},
     },
 };
 
@@ -19,10 +19,6 @@ pub(super) fn all(bucket: &BucketStatus) -> Vec<Finding> {
             ("s3-away", "The S3 storage does not answer")
         };
         findings.push(finding(Critical, code, text, &format!("The cause: {problem}.")));
-    }
-    if bucket.is_public {
-        let advice = "This includes private videos. Turn off public access to the bucket, and restart web-svc.";
-        findings.push(finding(Warning, "s3-public", "Anybody can read the S3 storage", advice));
     }
     findings
 }

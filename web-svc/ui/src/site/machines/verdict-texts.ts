@@ -24,7 +24,6 @@ const FINDINGS: Record<string, [Text, Text] | undefined> = {
   'in-s3': [m.machines_works, m.machines_s3_hint],
   's3-away': [m.machines_s3_away, m.machines_s3_away_hint],
   's3-refuses-writes': [m.machines_s3_refuses, m.machines_s3_refuses_hint],
-  's3-public': [m.machines_s3_public, m.machines_s3_public_hint],
   'videos-unavailable': [m.machines_unavailable, m.machines_unavailable_hint],
   'uploads-fail': [m.machines_uploads_fail, m.machines_uploads_fail_hint],
   'catalog-disk-full': [m.machines_catalog_full, m.machines_catalog_full_hint],
