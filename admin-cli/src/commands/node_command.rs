@@ -35,7 +35,8 @@ pub(crate) enum NodeCommand {
         /// Capacity relative to other nodes [default: its former weight, or 100]
         #[arg(long, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
         weight: Option<u32>,
-        /// Encrypt all requests to the node [default: its former setting, or on if all others have it]
+        /// Encrypt all requests to the node [default: its former setting, or on; on a loopback address, only if all
+        /// others have it]
         #[arg(long, value_name = "on|off", value_parser = BoolishValueParser::new(), hide_possible_values = true)]
         #[arg(num_args = 0..=1, default_missing_value = "on")]
         tls: Option<bool>,

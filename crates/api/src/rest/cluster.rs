@@ -160,7 +160,8 @@ pub struct NewNode {
     #[schema(minimum = 1, maximum = 1_000_000)]
     pub weight: Option<u32>,
     /// True encrypts all requests to the node, which needs a cluster secret. If it is missing, a known node or address
-    /// keeps its setting, and any other node gets TLS if all others have it, or if it refuses plain requests.
+    /// keeps its setting, and any other node gets TLS. On a loopback address, it gets TLS only if all others have it, or
+    /// if it refuses plain requests.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<bool>,
 }
@@ -294,7 +295,7 @@ pub struct BucketStatus {
     /// The reason why nothing can be stored now, in English. Absent if all is well.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub problem: Option<String>,
-    /// True if the server let anybody read without keys when the process started.
+    /// Always false, because no process starts with a bucket that anybody can read.
     pub is_public: bool,
     /// The result of the last count. Absent before the first one.
     #[serde(default, skip_serializing_if = "Option::is_none")]

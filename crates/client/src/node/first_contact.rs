@@ -1,16 +1,24 @@
-//! Finds out if a storage node needs TLS, when no layout tells it.
+//! Finds out if a storage node gets TLS, when no layout tells it.
 
 use triton_api::{NodeUrl, ProblemType, rest::storage::NodeInfo};
 
 use crate::{Caller, ClientError, NodeClient};
 
+impl Caller {
+    /// Returns true if a new node at this address gets TLS by default. Loopback traffic never leaves the machine.
+    pub fn encrypts_new_node(&self, url: &NodeUrl) -> bool {
+        self.has_secret() && !url.is_local()
+    }
+}
+
 impl NodeClient {
-    /// Asks a node that is new to the cluster for its description. Also returns true if it accepts only TLS.
-    pub async fn greet(caller: &Caller, url: &NodeUrl) -> Result<(NodeInfo, bool), ClientError> {
-        let plain = Self::new(caller.clone(), url.clone());
-        match plain.info().await {
-            Err(error) if requires_tls(&error) => Ok((plain.with_tls(true).info().await?, true)),
-            answer => Ok((answer?, false)),
+    /// Asks a node that is new to the cluster for its description: with TLS if `tls` is true, or if the node demands it.
+    /// Also returns true if TLS was used.
+    pub async fn greet(caller: &Caller, url: &NodeUrl, tls: bool) -> Result<(NodeInfo, bool), ClientError> {
+        let client = Self::new(caller.clone(), url.clone()).with_tls(tls);
+        match client.info().await {
+            Err(error) if requires_tls(&error) => Ok((client.with_tls(true).info().await?, true)),
+            answer => Ok((answer?, tls)),
         }
     }
 

@@ -160,7 +160,8 @@ impl Cluster {
         // Otherwise, a new node would get its share of an encrypted cluster in plain text.
         let have_all_tls = layout.nodes.iter().all(|node| node.tls || node.state == NodeState::Down);
         let is_encrypted_cluster = have_all_tls && state.layout.value.has_tls();
-        let tls = new.tls.unwrap_or(at_same_address.as_ref().map_or(is_encrypted_cluster, |former| former.tls));
+        let by_default = is_encrypted_cluster || self.inner.caller.encrypts_new_node(&new.url);
+        let tls = new.tls.unwrap_or(at_same_address.as_ref().map_or(by_default, |former| former.tls));
         let (info, is_encrypted) = self.greet(&new.url, tls).await?;
         if info.outdated {
             return Err(ClusterError::Refused(format!(

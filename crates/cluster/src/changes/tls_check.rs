@@ -16,8 +16,8 @@ use crate::{Cluster, error::ClusterError};
 impl Cluster {
     /// Checks a node that joins or changes its setting. `wanted` lists the nodes after the change.
     ///
-    /// Older nodes would pull from others without TLS. So as soon as one node has TLS, all have to accept it, which
-    /// proves that they are new enough and have the secret.
+    /// A node without the cluster secret could not pull from a node with TLS. So as soon as one node has TLS, those on
+    /// loopback addresses have to accept it. The others do not start without the secret.
     pub(crate) async fn check_tls(&self, node: &LayoutNode, wanted: &[LayoutNode]) -> Result<(), ClusterError> {
         if node.tls {
             if !self.inner.caller.has_secret() {
@@ -27,22 +27,16 @@ impl Cluster {
         }
         self.expect_answer(node, node.tls).await?;
         let used = || wanted.iter().filter(|other| other.state != NodeState::Down);
-        let is_affected = |other: &&LayoutNode| !other.tls && (node.tls || other.id == node.id);
+        let is_affected = |other: &&LayoutNode| !other.tls && other.url.is_local() && (node.tls || other.id == node.id);
         if node.tls || used().any(|other| other.tls) {
             try_join_all(used().filter(is_affected).map(|other| self.expect_tls_support(other))).await?;
         }
         Ok(())
     }
 
-    /// Asks the node at `url` for its description: with TLS if `tls` is true, or if the node demands it. Also returns
-    /// true if TLS was used.
+    /// Calls [`NodeClient::greet`].
     pub(crate) async fn greet(&self, url: &NodeUrl, tls: bool) -> Result<(NodeInfo, bool), ClusterError> {
-        let caller = &self.inner.caller;
-        let answer = if tls {
-            NodeClient::new(caller.clone(), url.clone()).with_tls(true).info().await.map(|info| (info, true))
-        } else {
-            NodeClient::greet(caller, url).await
-        };
+        let answer = NodeClient::greet(&self.inner.caller, url, tls).await;
         answer.map_err(|source| ClusterError::NoAnswer { url: url.clone(), source: Box::new(source) })
     }
 

@@ -75,7 +75,8 @@ async fn create(
     Ok(record)
 }
 
-/// Builds the first layout from the nodes at `urls`; all of them must answer. Nodes that demand TLS get it.
+/// Builds the first layout from the nodes at `urls`; all of them must answer. Nodes on loopback addresses get TLS only if
+/// they demand it.
 pub async fn first_record(
     caller: &Caller,
     settings: &ClusterSettings,
@@ -88,7 +89,8 @@ pub async fn first_record(
     let deadline = Instant::now() + settings.bootstrap_timeout;
     let mut nodes = Vec::with_capacity(urls.len());
     let mut infos = BTreeMap::new();
-    for (url, answer) in urls.iter().zip(ask_all(urls, deadline, |url| NodeClient::greet(caller, url)).await) {
+    let greet = |url| NodeClient::greet(caller, url, caller.encrypts_new_node(url));
+    for (url, answer) in urls.iter().zip(ask_all(urls, deadline, greet).await) {
         let (info, tls) =
             answer.map_err(|source| StartError::NoAnswer { url: url.clone(), source: Box::new(source) })?;
         if let Some(epoch) = info.epoch {
@@ -148,7 +150,12 @@ async fn correct_addresses(
             Err(error) => tracing::warn!(%url, %error, "a configured node does not answer"),
         }
     }
-    let Some(record) = transitions::with_node_addresses(&known.value, &moved) else { return Ok(known.value) };
+    let Some(mut record) = transitions::with_node_addresses(&known.value, &moved) else { return Ok(known.value) };
+    // A single server that grows into a cluster moves its own node from a loopback address to the network.
+    let was_local = |id| known.value.node(id).is_some_and(|node| node.url.is_local());
+    for node in std::iter::once(&mut record.current).chain(&mut record.next).flat_map(|layout| &mut layout.nodes) {
+        node.tls |= was_local(node.id) && caller.encrypts_new_node(&node.url);
+    }
     // The service may have been started without `--node-listen`. Nodes on other machines then cannot reach its node.
     if moved.iter().any(|(_, url)| url.is_local()) {
         check_reachable(&record.write_layout().nodes)?;

@@ -34,6 +34,11 @@ impl TappedNode {
         Self { url: format!("http://{}", proxy.addr).parse().unwrap(), proxy, _process: process, _dir: dir }
     }
 
+    /// An address that counts as one of another machine, although it leads to the loopback interface.
+    fn remote_url(&self) -> NodeUrl {
+        format!("http://[::ffff:7f00:1]:{}", self.proxy.addr.port()).parse().unwrap()
+    }
+
     /// Checks that at least `clip` has passed since the last look, and that nothing was readable.
     #[track_caller]
     fn assert_encrypted(&self, clip: &[u8]) {
@@ -149,4 +154,32 @@ async fn nodes_that_require_tls_form_a_cluster_and_strangers_are_refused() {
     let embedded = without_secret.client().nodes().await.unwrap().items[0].id;
     let refusal = node_command(&without_secret, &format!("set {embedded} --tls on")).await.unwrap_err();
     assert!(refusal.contains("TLS needs a cluster secret"), "{refusal}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn new_nodes_on_other_machines_get_tls() {
+    let dir = tempfile::tempdir().unwrap();
+    let file = clips::clip(dir.path(), "clip.mp4", 1, "160x90");
+    let first = TappedNode::start(Some(SECRET), &[]).await;
+    let web = WebService::start_on_with(&[first.remote_url()], &WEB_ARGS, with_secret).await;
+    web.ready(web.upload(&file).await.id, READY_DEADLINE).await;
+    first.assert_encrypted(&std::fs::read(&file).unwrap());
+
+    // An earlier release has left its nodes like this.
+    node_command(&web, &format!("set {} --tls off", first.remote_url())).await.unwrap();
+    let second = TappedNode::start(Some(SECRET), &[]).await;
+    node_command(&web, &format!("add {}", second.remote_url())).await.unwrap();
+    assert_eq!(tls_settings(&web).await, [false, true]);
+    assert!(!contains(&second.proxy.record(), b"HTTP/1.1"));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn node_that_moves_from_loopback_to_the_network_gets_tls() {
+    let node = TappedNode::start(Some(SECRET), &[]).await;
+    let mut former = WebService::start_on_with(std::slice::from_ref(&node.url), &WEB_ARGS, with_secret).await;
+    assert_eq!(tls_settings(&former).await, [false]);
+    former.process.terminate(SETTLE_DEADLINE);
+    let catalog = format!("sqlite:{}", former.data_dir().join("catalog.db").display());
+    let web = WebService::start_on_with(&[node.remote_url()], &["--metadata", &catalog], with_secret).await;
+    assert_eq!(tls_settings(&web).await, [true]);
 }
