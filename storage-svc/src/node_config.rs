@@ -5,6 +5,7 @@ use std::{net::SocketAddr, num::NonZeroU64, path::PathBuf, time::Duration};
 use clap::builder::BoolishValueParser;
 use triton_api::secret::ClusterSecret;
 use triton_http::{
+    monitoring::metrics_guard::MetricsArgs,
     server::shutdown::{DRAIN_TIMEOUT, StopArgs},
     signature::{SecretArgs, SecretError},
 };
@@ -25,6 +26,8 @@ pub struct Config {
     pub own_secret_file: Option<PathBuf>,
     /// True if the node refuses requests without TLS. With a cluster secret, it always accepts TLS.
     pub requires_tls: bool,
+    /// The token with which other machines read the metrics.
+    pub metrics: MetricsArgs,
     /// The name of this machine. By default, the node finds one itself.
     pub machine: Option<String>,
     /// The disk space to keep free, in bytes. The default is 1% of the disk, at most 1 GiB.
@@ -52,6 +55,7 @@ impl Config {
             secret: None,
             own_secret_file: None,
             requires_tls: false,
+            metrics: MetricsArgs::default(),
             machine: None,
             reserve_bytes: None,
             pull_bytes_per_second: None,
@@ -94,6 +98,8 @@ pub struct Args {
     cache_bytes: Option<u64>,
     #[command(flatten)]
     secret: SecretArgs,
+    #[command(flatten)]
+    metrics: MetricsArgs,
     /// The times of a stop.
     #[command(flatten)]
     pub stop: StopArgs,
@@ -105,6 +111,7 @@ impl Args {
         Ok(Config {
             secret: self.secret.load()?,
             requires_tls: self.require_tls,
+            metrics: self.metrics.clone(),
             machine: self.machine.clone(),
             reserve_bytes: self.reserve_bytes,
             pull_bytes_per_second: self.pull_bytes_per_second,

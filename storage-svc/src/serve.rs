@@ -117,7 +117,7 @@ pub async fn serve(config: Config, stop: CancellationToken) -> Result<Running, S
     let background = BackgroundRuntime::start().map_err(StartError::Threads)?;
     let pull_rate_limit = RateLimit::new(config.pull_bytes_per_second);
     let node = Node::new(store.clone(), cache, caller, pull_rate_limit, background, config.commit, config.machine);
-    let mut service = http::service(node.clone(), guard, address);
+    let mut service = http::service(node.clone(), guard, address, &config.metrics);
     if config.requires_tls {
         service = http::encryption::requiring_tls(service);
     }

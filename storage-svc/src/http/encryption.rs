@@ -21,8 +21,7 @@ pub(crate) fn with_tls(service: Service, secret: &ClusterSecret) -> Result<Servi
     Ok(service.with_tls(Tls::new(ServerCertificate::new(vec![certificate], &key)?)))
 }
 
-/// Refuses plain requests, except those of supervisors and Prometheus, which cannot verify the node's certificate. Their
-/// paths need no signature, so encryption would hide nothing.
+/// Refuses plain requests, except those of supervisors and Prometheus, which cannot verify the node's certificate.
 pub(crate) fn requiring_tls(service: Service) -> Service {
     let refusal = Router::new().fallback(async || ApiError::new(ProblemType::Forbidden, REFUSAL));
     service.with_plain_requests_diverted(layers::layers(refusal, super::NAME), |_, path| !is_for_monitoring(path))

@@ -28,7 +28,9 @@ use axum::{
 use http::Method;
 use triton_api::rest::storage::{BACKGROUND_HEADER, route};
 use triton_http::{
-    Service, SiteGuard, document, routes,
+    Service, SiteGuard, document,
+    monitoring::metrics_guard::{MetricsArgs, MetricsGuard},
+    routes,
     server::{health_routes, layers},
 };
 use utoipa::openapi::OpenApi;
@@ -69,23 +71,24 @@ fn signed_routes() -> OpenApiRouter<Node> {
 }
 
 /// The node's router with all its layers, and a fast path that answers from memory without the router.
-pub(crate) fn service(node: Node, guard: Guard, address: SocketAddr) -> Service {
+pub(crate) fn service(node: Node, guard: Guard, address: SocketAddr, metrics: &MetricsArgs) -> Service {
     let fast_path_node = node.clone();
     let site = SiteGuard::of_node(address, guard.secret());
-    Service::from(router(node, guard.clone(), &site)).with_fast_path(site, NAME, move |uri, headers| {
+    let router = router(node, guard.clone(), &site, MetricsGuard::new(metrics, address));
+    Service::from(router).with_fast_path(site, NAME, move |uri, headers| {
         let piece = read_blob::FastPath::find(&fast_path_node, uri, headers)?;
         let verified = guard.verify(uri, headers)?;
         piece.answer().filter(|_| verified.accept()).map(|answer| (route::BLOB, answer))
     })
 }
 
-fn router(node: Node, guard: Guard, site: &SiteGuard) -> Router {
+fn router(node: Node, guard: Guard, site: &SiteGuard, metrics: MetricsGuard) -> Router {
     let (blobs, document) = signed_routes().with_state(node.clone()).split_for_parts();
     let blobs = blobs.route_layer(middleware::from_fn_with_state(node.clone(), track_request));
     let blobs = blobs.route_layer(middleware::from_fn_with_state(node.clone(), node_guard::guard));
     let (public, public_document) = health_routes::routes(node_status::readiness(node)).split_for_parts();
     let docs = document::docs(|| finish(document.merge_from(public_document)));
-    let router = guard.protect(blobs).merge(public).merge(docs);
+    let router = guard.protect(blobs).merge(metrics.protect(public)).merge(docs);
     layers::layers(site.protect(router), NAME)
 }
 
@@ -143,12 +146,16 @@ mod tests {
         for (name, value) in headers {
             request = request.header(*name, *value);
         }
-        let (service, request) = (service(node.clone(), Guard::default(), ADDRESS), request.body(body).unwrap());
+        let (service, request) =
+            (service(node.clone(), Guard::default(), ADDRESS, &MetricsArgs::default()), request.body(body).unwrap());
         if let Some(response) = service.answer_from_memory(&request) {
             return response;
         }
         let site = SiteGuard::of_node(ADDRESS, None);
-        router(node.clone(), Guard::default(), &site).oneshot(request).await.unwrap()
+        router(node.clone(), Guard::default(), &site, MetricsGuard::new(&MetricsArgs::default(), ADDRESS))
+            .oneshot(request)
+            .await
+            .unwrap()
     }
 
     fn node(dir: &tempfile::TempDir, cache_bytes: u64) -> Node {
@@ -181,7 +188,7 @@ mod tests {
         node.store.throttle.forget_viewers();
         assert_eq!(send(&node, Method::GET, &[(BACKGROUND_HEADER, "1")], Body::empty()).await.status(), 200);
         assert!(!node.store.throttle.has_viewers(), "a copy must not slow down other copies");
-        let service = service(node.clone(), Guard::default(), ADDRESS);
+        let service = service(node.clone(), Guard::default(), ADDRESS, &MetricsArgs::default());
         let request = || Request::get("/v1/blobs/v/long");
         let copy = request().header(BACKGROUND_HEADER, "1").body(Body::empty()).unwrap();
         assert!(service.answer_from_memory(&copy).is_none(), "only the router can throttle a copy");
@@ -205,7 +212,12 @@ mod tests {
 
     async fn list_partitions(node: &Node) -> Vec<PartitionDigest> {
         let request = Request::get(route::PARTITIONS).body(Body::empty()).unwrap();
-        let router = router(node.clone(), Guard::default(), &SiteGuard::of_node(ADDRESS, None));
+        let router = router(
+            node.clone(),
+            Guard::default(),
+            &SiteGuard::of_node(ADDRESS, None),
+            MetricsGuard::new(&MetricsArgs::default(), ADDRESS),
+        );
         let answer = router.oneshot(request).await.unwrap();
         let body = axum::body::to_bytes(answer.into_body(), LONG_BYTES).await.unwrap();
         serde_json::from_slice::<Page<PartitionDigest>>(&body).unwrap().items

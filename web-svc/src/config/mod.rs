@@ -25,8 +25,12 @@ use triton_accounts::single_sign_on::ProviderArgs;
 use triton_api::secret::{ClusterSecret, NODE_SECRET_FILE};
 use triton_cluster::ClusterSettings;
 use triton_http::{
-    Clock, PublicUrl, monitoring::telemetry::LogArgs, public_url::PublicUrlError, request::client_address::ProxyArgs,
-    server::shutdown::StopArgs, signature::SecretArgs,
+    Clock, PublicUrl,
+    monitoring::{metrics_guard::MetricsArgs, telemetry::LogArgs},
+    public_url::PublicUrlError,
+    request::client_address::ProxyArgs,
+    server::shutdown::StopArgs,
+    signature::SecretArgs,
 };
 use triton_media::sandbox::SandboxMode;
 use triton_ring::hot_cache;
@@ -253,6 +257,9 @@ pub struct Config {
     /// The secret of the cluster
     #[command(flatten)]
     pub secret: SecretArgs,
+    /// The token for the metrics
+    #[command(flatten)]
+    pub metrics: MetricsArgs,
     /// The times of a stop.
     #[command(flatten)]
     pub stop: StopArgs,
@@ -377,6 +384,7 @@ impl Config {
         storage_svc::Config {
             listen_flag: "--node-listen",
             requires_tls: self.node_require_tls,
+            metrics: self.metrics.clone(),
             machine: self.machine.clone(),
             secret,
             own_secret_file: Some(self.data_dir.join(NODE_SECRET_FILE)),

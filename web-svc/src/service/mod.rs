@@ -36,6 +36,7 @@ use triton_api::{
 use triton_cluster::Cluster;
 use triton_http::{
     SiteGuard, background,
+    monitoring::metrics_guard::MetricsGuard,
     server::{health_routes::Readiness, listener::Drained, shutdown::StopState},
 };
 use triton_metadata::{
@@ -210,7 +211,7 @@ fn accounts(
         secret,
         public_url: config.public_url.clone(),
         provider: config.provider.load()?,
-        is_local,
+        local_address: is_local.then_some(address),
         sends_mail,
     };
     let (store, journal) = (metadata.store.clone(), Arc::clone(&metadata.journal));
@@ -226,8 +227,9 @@ async fn choose_service(
     app: &Operations,
     cluster: &Cluster,
 ) -> triton_http::Service {
+    let metrics = MetricsGuard::new(&config.metrics, address);
     if config.role == Some(Role::Worker) {
-        return router::worker_service(readiness);
+        return router::worker_service(readiness, metrics);
     }
     let guard = SiteGuard::of_website(address, config.public_url.clone(), config.audience.media_url.clone(), secret);
     let own = if address.ip().is_unspecified() { (Ipv4Addr::LOCALHOST, address.port()).into() } else { address };
@@ -240,7 +242,7 @@ async fn choose_service(
     let https = app.https.clone().map(|https| HttpsSite { https, listen: address, plain_port, proxies });
     let watch_load = app.admission.clone().watch(connections.clone(), app.membership.clone(), app.clock().clone());
     app.tasks.spawn(app.shutdown.clone().run_until_cancelled_owned(watch_load));
-    router::service(app.clone(), cluster, readiness, guard, https)
+    router::service(app.clone(), cluster, readiness, guard, metrics, https)
 }
 
 /// Starts the background tasks, which run until `app.shutdown`.

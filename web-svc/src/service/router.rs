@@ -6,6 +6,7 @@ use axum::{Router, handler::Handler as _, middleware};
 use triton_cluster::Cluster;
 use triton_http::{
     Service, SiteGuard, bare_routes, document,
+    monitoring::metrics_guard::MetricsGuard,
     server::{health_routes, layers},
 };
 use utoipa::openapi::OpenApi;
@@ -32,16 +33,18 @@ pub(crate) fn service(
     cluster: &Cluster,
     readiness: health_routes::Readiness,
     guard: SiteGuard,
+    metrics: MetricsGuard,
     https: Option<HttpsSite>,
 ) -> Service {
     let player = Library::clone(&app);
     let accounts = app.accounts.clone();
     let cluster = cluster.clone();
     let tables = move || route_tables(&app, &cluster, readiness.clone());
-    let [open, media, admin, mut service] = bare_routes::without_descriptions(&tables).map(Router::from);
+    let [open, media, admin, health] = bare_routes::without_descriptions(&tables).map(Router::from);
+    let mut service = metrics.leaving_others_to(accounts.require_admin(health.clone())).protect(health);
     let https = https.map(Arc::new);
     if let Some(https) = &https {
-        service = https.guard_metrics(service, &accounts).merge(https.routes(player.store.clone()));
+        service = service.merge(https.routes(player.store.clone()));
     }
     let docs = document::docs(move || {
         let [open, others @ ..] = tables().map(OpenApiRouter::into_openapi);
@@ -83,9 +86,9 @@ fn route_tables(app: &Operations, cluster: &Cluster, readiness: health_routes::R
 }
 
 /// The service of a worker, which only reports its health.
-pub fn worker_service(readiness: health_routes::Readiness) -> Service {
+pub fn worker_service(readiness: health_routes::Readiness, metrics: MetricsGuard) -> Service {
     let (service, _) = health_routes::routes::<()>(readiness).split_for_parts();
-    layers::layers(service, "web-svc worker").into()
+    layers::layers(metrics.protect(service), "web-svc worker").into()
 }
 
 /// The OpenAPI document, without a running service.

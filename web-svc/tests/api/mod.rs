@@ -11,6 +11,7 @@ mod languages;
 mod large_audiences;
 mod live;
 pub(crate) mod lti;
+mod metrics_access;
 mod newer_records;
 mod public_site;
 mod search;

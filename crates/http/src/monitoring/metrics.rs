@@ -54,9 +54,16 @@ pub(crate) fn upkeep() {
 }
 
 /// Get the metrics of this process in the text format of Prometheus.
+///
+/// Other machines and proxies send the content of `--metrics-token-file` as a bearer token. A web service also accepts an
+/// administrator.
 #[utoipa::path(
     get, path = "/metrics", tag = "service", operation_id = "metrics",
-    responses((status = 200, description = "The current metrics.", body = String, content_type = "text/plain"))
+    responses(
+        (status = 200, description = "The current metrics.", body = String, content_type = "text/plain"),
+        (status = 401, description = "The request comes from another machine or through a proxy, and lacks the token."),
+        (status = 403, description = "The request comes from a person who is no administrator."),
+    )
 )]
 pub(crate) async fn metrics() -> Response {
     let recorder = init();

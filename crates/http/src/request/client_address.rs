@@ -9,7 +9,7 @@ use std::{
 };
 
 use axum::extract::FromRequestParts;
-use http::{Extensions, HeaderMap, request::Parts};
+use http::{Extensions, HeaderMap, HeaderName, header, request::Parts};
 use ipnet::IpNet;
 use thiserror::Error;
 
@@ -129,6 +129,18 @@ impl TrustedProxies {
         }
         client
     }
+}
+
+/// Returns true if a request has one of the headers that proxies add.
+pub fn is_proxied(headers: &HeaderMap) -> bool {
+    headers.keys().any(is_added_by_proxies)
+}
+
+fn is_added_by_proxies(name: &HeaderName) -> bool {
+    *name == header::FORWARDED
+        || *name == header::VIA
+        || name.as_str() == "x-real-ip"
+        || name.as_str().starts_with("x-forwarded-")
 }
 
 /// Parses the address in one entry. Some proxies add the port.

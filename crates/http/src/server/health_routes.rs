@@ -36,6 +36,7 @@ struct Health {
 }
 
 /// The health checks and `/metrics`, documented under the tag `service`. They never require a signature.
+/// [`crate::monitoring::metrics_guard`] protects the metrics.
 pub fn routes<S>(readiness: Readiness) -> OpenApiRouter<S>
 where
     S: Clone + Send + Sync + 'static,

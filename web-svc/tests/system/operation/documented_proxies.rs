@@ -30,7 +30,7 @@ async fn installation_is_closed_for_requests_through_a_proxy_on_the_same_machine
     assert_eq!(stranger.status(Method::POST, "/api/v1/videos").await, 401);
     assert_eq!(stranger.status(Method::GET, "/api/v1/admin/metadata").await, 401);
     assert_eq!(direct.status(Method::GET, "/metrics").await, 200);
-    assert_eq!(stranger.status(Method::GET, "/metrics").await, 404);
+    assert_eq!(stranger.status(Method::GET, "/metrics").await, 401);
 }
 
 /// Browsers send the address of a guest's page as the referrer of each request that the page makes.

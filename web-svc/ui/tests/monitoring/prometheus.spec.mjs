@@ -117,7 +117,10 @@ async function startPrometheus(installation, targets) {
     return targets[name];
   });
   const file = path.join(installation.dir, 'prometheus.yml');
-  await writeFile(file, config);
+  // Prometheus needs the file, although the services ask for no token on their own machine.
+  const token = path.join(installation.dir, 'metrics.token');
+  await writeFile(token, 'unused');
+  await writeFile(file, config.replace('/run/metrics/metrics.token', token));
   const address = await reserveAddress();
   const flags = [`--config.file=${file}`, `--storage.tsdb.path=${installation.dir}/prometheus`, `--web.listen-address=${address}`];
   await installation.startServer('prometheus', flags, `http://${address}`, '/-/ready');

@@ -2,27 +2,22 @@
 
 mod trust_page;
 
-use std::{
-    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
-    sync::Arc,
-};
+use std::{net::SocketAddr, sync::Arc};
 
 use axum::{
     Json, Router,
-    extract::{ConnectInfo, Path, Request, State},
-    middleware::{self, Next},
+    extract::{Path, Request, State},
     response::{IntoResponse, Response},
     routing::get,
 };
 use http::{StatusCode, header};
-use tower::ServiceExt as _;
-use triton_accounts::{Accounts, is_proxied};
 use triton_api::{
     Problem, ProblemType,
     rest::{certificate::route, problem::PROBLEM_JSON},
 };
 use triton_http::{
     ApiError, ClientAddress, PublicUrl, Service,
+    monitoring::metrics_guard::is_this_machine,
     request::{client_address::TrustedProxies, unread_body},
     server::{health_routes::is_health_check, layers},
 };
@@ -56,28 +51,17 @@ impl HttpsSite {
             .merge(Router::new().route(&challenges, get(challenge)).with_state((self.https.clone(), store)))
     }
 
-    /// Lets only this machine and administrators read the metrics among these routes.
-    pub(crate) fn guard_metrics(self: &Arc<Self>, routes: Router, accounts: &Accounts) -> Router {
-        let for_admins = accounts.require_admin(routes.clone());
-        routes.route_layer(middleware::from_fn_with_state((Arc::clone(self), for_admins), guard_metrics))
-    }
-
     /// Redirects the plain requests of other machines to HTTPS. `name` is that of the service in metrics.
     pub(crate) fn redirect_others(self: Arc<Self>, service: Service, name: &'static str) -> Service {
         let redirect = Router::new().fallback(redirect).with_state(self.https.settings.public_url.clone());
         service.with_plain_requests_diverted(layers::layers(redirect, name), move |peer, path| {
-            let may_be_plain = self.is_this_machine(peer.ip())
+            let may_be_plain = is_this_machine(peer.ip(), self.listen)
                 || self.proxies.contain(ClientAddress::new(peer.ip()))
                 || PLAIN_PATHS.contains(&path)
                 || is_health_check(path)
                 || path.starts_with(route::CHALLENGES);
             !may_be_plain
         })
-    }
-
-    /// If `--listen` names one address, programs on this machine can connect only from there.
-    fn is_this_machine(&self, peer: IpAddr) -> bool {
-        [Ipv4Addr::LOCALHOST.into(), Ipv6Addr::LOCALHOST.into(), self.listen.ip()].contains(&peer.to_canonical())
     }
 }
 
@@ -92,18 +76,6 @@ async fn challenge(
         CertificateSource::Local | CertificateSource::Files { .. } => None,
     };
     answer.ok_or_else(|| ApiError::not_found("No order of a certificate has this challenge."))
-}
-
-async fn guard_metrics(
-    State((site, for_admins)): State<(Arc<HttpsSite>, Router)>,
-    ConnectInfo(peer): ConnectInfo<SocketAddr>,
-    request: Request,
-    next: Next,
-) -> Response {
-    if request.uri().path() != "/metrics" || site.is_this_machine(peer.ip()) && !is_proxied(request.headers()) {
-        return next.run(request).await;
-    }
-    for_admins.oneshot(request).await.into_response()
 }
 
 async fn redirect(State(public_url): State<PublicUrl>, request: Request) -> Response {
