@@ -75,6 +75,7 @@ x-storage: &storage
     <<: *traces
     TRITON_CLUSTER_SECRET_FILE: /run/tritontube/cluster.secret
     TRITON_SECOND_SECRET_FILE: ${TRITON_SECOND_SECRET_FILE:-}
+    TRITON_METRICS_TOKEN_FILE: /run/metrics/metrics.token
     # Without it, each container would count as a machine of its own.
     TRITON_MACHINE: ${TRITON_MACHINE:-compose}
     TRITON_REQUIRE_TLS: ${TRITON_REQUIRE_TLS:-false}
@@ -92,17 +93,22 @@ x-web: &web
     dockerfile: deploy/services.Dockerfile
     target: web
     args: *build-args
-  # A cluster that first started without certificates for etcd keeps running without them.
   entrypoint:
     - tini
     - --
     - sh
     - -c
     - |
+      # A cluster that first started without certificates for etcd keeps running without them.
       tls=/run/tritontube/etcd
       if [ -e $$tls/ca.crt ]; then
         export TRITON_ETCD_CA_FILE=$$tls/ca.crt TRITON_ETCD_CERT_FILE=$$tls/client.crt TRITON_ETCD_KEY_FILE=$$tls/client.key
       fi
+      # Docker chooses the address of the proxy below, so trust the containers of our networks. Their addresses end in 2 to 255.
+      # The gateway ends in 1, and can stand for any visitor.
+      for address in $$(hostname -I | grep -oE '([0-9]+\.){3}'); do
+        for end in 2/31 4/30 8/29 16/28 32/27 64/26 128/25; do TRITON_TRUSTED_PROXY="$$TRITON_TRUSTED_PROXY,$$address$$end"; done
+      done
       exec "$$@"
     - sh
   command: [web-svc]
@@ -145,8 +151,9 @@ x-web: &web
     TRITON_OIDC_ALLOW_CLAIM: ${TRITON_OIDC_ALLOW_CLAIM:-}
     TRITON_CLUSTER_SECRET_FILE: /run/tritontube/cluster.secret
     TRITON_SECOND_SECRET_FILE: ${TRITON_SECOND_SECRET_FILE:-}
-    # These networks contain the proxy below, whose address Docker chooses, and your own proxy in front of it.
-    TRITON_TRUSTED_PROXY: ${TRITON_TRUSTED_PROXY:-10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fd00::/8}
+    TRITON_METRICS_TOKEN_FILE: /run/metrics/metrics.token
+    # Your own proxy in front of the one below.
+    TRITON_TRUSTED_PROXY: ${TRITON_TRUSTED_PROXY:-}
     RUST_LOG: ${RUST_LOG:-info}
   # The services wait for a quorum by themselves. With `service_healthy`, one broken member would keep all of them from starting.
   depends_on:
@@ -167,7 +174,7 @@ x-web: &web
   cpu_shares: 1024
 
 services:
-  # Creates the cluster secret and the certificates for etcd once, and exits. The services read them from the same volumes.
+  # Creates the cluster secret, the token for the metrics and the certificates for etcd once, and exits.
   cluster-secret:
     <<: *hardened
     image: tritontube/storage:${TRITON_TAG:-local}
@@ -182,7 +189,7 @@ services:
       TRITON_ETCD_TLS: ${TRITON_ETCD_TLS:-on}
     restart: "no"
     network_mode: none
-    volumes: ["secret:/run/tritontube", "etcd-tls:/run/etcd-tls"]
+    volumes: ["secret:/run/tritontube", "etcd-tls:/run/etcd-tls", "metrics-token:/run/metrics"]
     tmpfs: ["/tmp:size=1m,mode=1777"]
     mem_limit: 64m
 
@@ -213,35 +220,35 @@ services:
 
   storage-1:
     <<: *storage
-    volumes: ["storage-1:/var/lib/tritontube", "secret:/run/tritontube:ro"]
+    volumes: ["storage-1:/var/lib/tritontube", "secret:/run/tritontube:ro", "metrics-token:/run/metrics:ro"]
   storage-2:
     <<: *storage
-    volumes: ["storage-2:/var/lib/tritontube", "secret:/run/tritontube:ro"]
+    volumes: ["storage-2:/var/lib/tritontube", "secret:/run/tritontube:ro", "metrics-token:/run/metrics:ro"]
   storage-3:
     <<: *storage
-    volumes: ["storage-3:/var/lib/tritontube", "secret:/run/tritontube:ro"]
+    volumes: ["storage-3:/var/lib/tritontube", "secret:/run/tritontube:ro", "metrics-token:/run/metrics:ro"]
   storage-4:
     <<: *storage
-    volumes: ["storage-4:/var/lib/tritontube", "secret:/run/tritontube:ro"]
+    volumes: ["storage-4:/var/lib/tritontube", "secret:/run/tritontube:ro", "metrics-token:/run/metrics:ro"]
   # The storage of an installation that moves into this cluster (docs/run/moving.md). It starts only if you name it.
   storage-old:
     <<: *storage
     profiles: [move]
-    volumes: ["./data/node:/var/lib/tritontube", "secret:/run/tritontube:ro"]
+    volumes: ["./data/node:/var/lib/tritontube", "secret:/run/tritontube:ro", "metrics-token:/run/metrics:ro"]
 
   web-1:
     <<: *web
     ports: ["${TRITON_RTMP_PUBLISH:-127.0.0.1:1935}:1935"]
-    volumes: ["web-1:/var/lib/tritontube", "secret:/run/tritontube:ro"]
+    volumes: ["web-1:/var/lib/tritontube", "secret:/run/tritontube:ro", "metrics-token:/run/metrics:ro"]
   web-2:
     <<: *web
-    volumes: ["web-2:/var/lib/tritontube", "secret:/run/tritontube:ro"]
+    volumes: ["web-2:/var/lib/tritontube", "secret:/run/tritontube:ro", "metrics-token:/run/metrics:ro"]
 
   worker-1:
     <<: *web
     command: [web-svc, worker, --speech-model, "${TRITON_SPEECH_MODEL:-auto}"]
     networks: [cluster]
-    volumes: ["worker-1:/var/lib/tritontube", "secret:/run/tritontube:ro"]
+    volumes: ["worker-1:/var/lib/tritontube", "secret:/run/tritontube:ro", "metrics-token:/run/metrics:ro"]
     cpu_shares: 512
 
   proxy:
@@ -284,7 +291,11 @@ services:
       dockerfile: deploy/prometheus.Dockerfile
       args: *build-args
     ports: ["${TRITON_PROMETHEUS_PUBLISH:-127.0.0.1:9090}:9090"]
-    volumes: ["prometheus:/var/lib/prometheus"]
+    depends_on:
+      cluster-secret: {condition: service_completed_successfully}
+    # The group of the services may read the token.
+    group_add: ["10001"]
+    volumes: ["prometheus:/var/lib/prometheus", "metrics-token:/run/metrics:ro"]
     mem_limit: 1g
 
 networks:
@@ -294,6 +305,7 @@ networks:
 volumes:
   secret: {}
   etcd-tls: {}
+  metrics-token: {}
   etcd-1: {}
   etcd-2: {}
   etcd-3: {}

@@ -21,7 +21,7 @@ RUN apt-get update \
  && groupadd --gid 10001 tritontube \
  && useradd --uid 10001 --gid 10001 --no-create-home --home-dir /var/lib/tritontube --shell /usr/sbin/nologin tritontube \
  && install -d -m 0700 -o tritontube -g tritontube /var/lib/tritontube /run/tritontube \
- && install -d -m 0755 -o tritontube -g tritontube /run/etcd-tls
+ && install -d -m 0755 -o tritontube -g tritontube /run/etcd-tls /run/metrics
 COPY deploy/new-secret deploy/new-etcd-certificates deploy/prepare-cluster /usr/local/bin/
 WORKDIR /var/lib/tritontube
 STOPSIGNAL SIGTERM

@@ -144,10 +144,10 @@ is_ready() {
   [[ "$video" == *'"state":"ready"'* ]]
 }
 
-# The header that authorizes the uploads of `smoke`.
+# The header with which `smoke` uploads, and gets the original.
 AUTHORIZATION=()
 
-# Creates the first administrator and a token for uploads, once. Earlier versions have no accounts.
+# Creates the first administrator and a token, once. Earlier versions have no accounts.
 protect() {
   local token
   [ ${#AUTHORIZATION[@]} -eq 0 ] || return 0
@@ -158,7 +158,7 @@ protect() {
     tritonctl user add smoke --role admin --password-file /tmp/password >&2
     unset TRITON_CLUSTER_SECRET_FILE
     tritonctl login smoke --password-file /tmp/password
-    tritonctl token create smoke --scope upload')
+    tritonctl token create smoke --scope read --scope upload --scope manage')
   AUTHORIZATION=(-H "Authorization: Bearer $token")
 }
 
@@ -168,18 +168,17 @@ smoke() {
   say "A video in through web-1, out through web-2"
   within web-1 ffmpeg -v error -f lavfi -i testsrc2=size=640x360:rate=30:duration=10 -f lavfi -i sine=duration=10 \
     -c:v libx264 -preset ultrafast -pix_fmt yuv420p -c:a aac -shortest -f mp4 -y /tmp/clip.mp4
-  answer=$(within web-1 curl -sS --fail-with-body --retry 3 "${AUTHORIZATION[@]}" -F title=Smoke -F file=@/tmp/clip.mp4 http://web-1:8080/api/v1/videos) ||
+  answer=$(within web-1 curl -sS --fail-with-body --retry 3 "${AUTHORIZATION[@]}" -F title=Smoke -F visibility=public -F file=@/tmp/clip.mp4 http://web-1:8080/api/v1/videos) ||
     { logs; fail "web-1 refuses the upload: $answer"; }
   id=$(sed -n 's/.*"id":"\([^"]*\)".*/\1/p' <<<"$answer")
   [ -n "$id" ] || fail "no id in the answer: $answer"
   wait_until "$TRANSCODE_SECONDS" is_ready "$id" || { logs; fail "not transcoded after $TRANSCODE_SECONDS s: $(state "$id")"; }
   plays "http://web-2:8080/media/$id" 300
   plays "http://proxy:8080/media/$id" 300
-  within web-1 curl -sf -o /tmp/original.mp4 "http://proxy:8080/api/v1/videos/$id/download"
+  within web-1 curl -sf -o /tmp/original.mp4 "${AUTHORIZATION[@]}" "http://proxy:8080/api/v1/videos/$id/download"
   within web-1 cmp /tmp/original.mp4 /tmp/clip.mp4
   proxy=$(compose port proxy 8080)
   curl -sf "http://$proxy/api/v1/videos?q=smoke" | grep "$id" >/dev/null || fail "the published port does not list the video"
-  [ "$(curl -s -o /dev/null -w '%{http_code}' "http://$proxy/metrics")" = 404 ] || fail "the proxy shows the metrics"
   within web-1 rm /tmp/clip.mp4 /tmp/original.mp4
   within web-1 tritonctl cluster status
 }
@@ -204,6 +203,18 @@ protected_etcd() {
   local tls=/run/tritontube/etcd url=https://etcd-1:2379/version
   within web-1 curl -sSf -o /dev/null --cacert $tls/ca.crt --cert $tls/client.crt --key $tls/client.key $url
   if within web-1 curl -sf --cacert $tls/ca.crt $url; then fail "etcd answers a client without a certificate"; fi
+}
+
+# Only the token opens the metrics to other containers, and a new cluster encrypts the traffic of its nodes.
+protected_services() {
+  say "The metrics need the token, and the nodes use TLS"
+  local url token
+  token=$(within web-1 cat /run/metrics/metrics.token)
+  for url in http://{proxy:8080,web-2:8080,worker-1:8080,storage-1:8090}/metrics; do
+    [ "$(within web-1 curl -s -o /dev/null -w '%{http_code}' "$url")" = 401 ] || fail "$url needs no token"
+    within web-1 curl -sSf -o /dev/null -H "Authorization: Bearer $token" "$url"
+  done
+  within web-1 tritonctl --json node list | jq --exit-status 'all(.items[]; .tls)' >/dev/null || fail "a node has no TLS"
 }
 
 # The proxy answers although a web service has just died.
@@ -274,6 +285,7 @@ test_smoke() {
   protect
   smoke
   protected_etcd
+  protected_services
   dead_web_service
   broken_start
 }

@@ -31,7 +31,7 @@ commands=$(sed -n '/^make cluster/,/^```/p' README.md | sed -E "\$d; s|\b8091\b|
 
 bash -euxc "$(head -n 1 <<<"$commands")"
 clip 512x288 "$SCRATCH/clip.mp4"
-tritonctl video upload "$SCRATCH/clip.mp4"
+tritonctl video upload --visibility public "$SCRATCH/clip.mp4"
 id=$(curl --fail --silent "$TRITON_SERVER/api/v1/videos" | jq -r '.items[0].id')
 until [ -e "$SCRATCH/done" ]; do plays -readrate 4; done &
 viewer=$!

@@ -104,7 +104,7 @@ def check_form(release: Release, pods: Counter[str]) -> None:
         wait_until("all pods are scheduled", lambda: scheduled(release) == pods)
         assert set(release.get("poddisruptionbudgets")) == {f"tube-{component}" for component in pods}
     secrets = release.get("secrets")
-    assert "tube-cluster" in secrets
+    assert {"tube-cluster", "tube-metrics"} <= secrets.keys()
     with claim("it upgrades to another version"):
         release.install("image.tag=next", chart=NEXT_CHART)
         # kubectl can mistake a new pod for the deleted one of the same name, and wait forever.
@@ -140,7 +140,7 @@ def check_options(release: Release) -> None:
 
 
 def check_route() -> None:
-    with claim("an HTTPRoute leads to the site, except for /metrics"):
+    with claim("an HTTPRoute leads to the site"):
         # This converts the objects without the definitions of the Gateway API.
         listing = run(
             "kubectl",
@@ -160,7 +160,7 @@ def check_route() -> None:
             port = specs["Service", backend["name"]]["ports"][0]
             assert port["port"] == backend["port"]
             targets[rule["matches"][0]["path"]["value"]] = port.get("targetPort", port["port"])
-        assert targets == {"/": "http", "/metrics": 9}
+        assert targets == {"/": "http"}
 
 
 def check_change_of_form(release: Release) -> None:

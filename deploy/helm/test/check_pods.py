@@ -137,6 +137,9 @@ def check_cluster() -> None:
     site.open()
     with claim("the nodes know their machine"):
         assert [node["machine"] for node in site.nodes()] == [MACHINE] * 3
+    with claim("the nodes use TLS"):
+        assert all(node["tls"] for node in site.nodes())
+    check_metrics(site)
     check_rolling_restart(site)
     check_scaling(site)
     with watching(site.video_url()):
@@ -146,12 +149,22 @@ def check_cluster() -> None:
     site.kubectl("uncordon", MACHINE)
     with claim("the video outlives a reinstallation with secrets of your own"):
         site.uninstall()
-        site.kubectl("delete", "secrets", "tube-cluster", "tube-etcd")
+        site.kubectl("delete", "secrets", "tube-cluster", "tube-metrics", "tube-etcd")
         site.follow_guide("secrets")
         site.install("generateSecrets=false")
         site.wait()
         wait_until("a change succeeds", lambda: site.tritonctl("group", "add", "teachers"))
         play(site.video_url())
+
+
+def check_metrics(site: Site) -> None:
+    token = base64.b64decode(site.get("secrets")["tube-metrics"]["data"]["metrics.token"]).decode()
+    curl = ["exec", "tube-web-0", "--", "curl", "--silent", "--output", "/dev/null", "--write-out", "%{http_code}"]
+    with claim("other pods read the metrics only with the token"):
+        for host in ("tube-web-1.tube-web:8080", "tube-worker:8080", "tube-storage-0.tube-storage:8090"):
+            url = f"http://{host}/metrics"
+            assert site.kubectl(*curl, url) == "401"
+            assert site.kubectl(*curl, "--oauth2-bearer", token, url) == "200"
 
 
 def check_rolling_restart(site: Site) -> None:

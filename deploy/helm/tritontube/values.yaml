@@ -14,7 +14,8 @@ trustedProxies: []
 admin:
   name: ""
   passwordSecret: ""
-# Create the cluster secret and the certificates for etcd if they are missing. Tools that only render the chart cannot do that.
+# Create the cluster secret, the token for the metrics and the certificates for etcd if they are missing. Tools that only render
+# the chart cannot do that.
 generateSecrets: true
 
 # Variables for all TritonTube services, such as OTEL_EXPORTER_OTLP_ENDPOINT. A value is a text or {valueFrom: ...}.

@@ -62,7 +62,7 @@ automatic_captions() {
   local video deadline=$((SECONDS + 180))
   step "Speech gets captions"
   ffmpeg -v error -f lavfi -i 'flite=voice=slt:text=The children are playing in the garden this morning.' /tmp/speech.wav
-  video=$(tritonctl --json video upload /tmp/speech.wav | jq --raw-output --slurp '.[0].id')
+  video=$(tritonctl --json video upload --visibility public /tmp/speech.wav | jq --raw-output --slurp '.[0].id')
   until has_captions "$video"; do
     [ "$SECONDS" -lt "$deadline" ] || fail "the video has no captions: $(tritonctl doctor)"
     sleep 0.5

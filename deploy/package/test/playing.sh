@@ -27,7 +27,7 @@ upload() {
   ffmpeg -v error -f lavfi -i "testsrc2=size=320x180:rate=30:duration=$((FRAMES / 30))" -f lavfi -i "sine=duration=$((FRAMES / 30))" \
     -c:v libx264 -preset ultrafast -pix_fmt yuv420p -c:a aac -shortest -y /tmp/clip.mp4
   await_server
-  timeout 120 tritonctl --json video upload /tmp/clip.mp4 | grep -o '"id":"[^"]*"' | sed -n 1p | cut -d '"' -f 4
+  timeout 120 tritonctl --json video upload --visibility public /tmp/clip.mp4 | grep -o '"id":"[^"]*"' | sed -n 1p | cut -d '"' -f 4
 }
 
 # plays ID: fails unless all frames of the video can be decoded.

@@ -21,6 +21,7 @@
 
 {{- define "tritontube.commonEnv" -}}
 TRITON_CLUSTER_SECRET_FILE: /run/tritontube/cluster.secret
+TRITON_METRICS_TOKEN_FILE: /run/tritontube/metrics.token
 TRITON_MACHINE: {valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
 {{- end }}
 

@@ -35,6 +35,8 @@ spec:
     matchLabels: {{ omit (include "tritontube.labels" (list . "web") | fromYaml) "app.kubernetes.io/component" | toJson }}
   podMetricsEndpoints:
     - port: http
+      authorization:
+        credentials: {name: {{ .Release.Name }}-metrics, key: metrics.token}
       # The alerts expect jobs whose names begin with `triton`.
       relabelings:
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_container_name], targetLabel: job, replacement: triton-$1}

@@ -31,14 +31,6 @@ spec:
 {{- if not .Values.trustedProxies }}
 {{- fail "An Ingress or an HTTPRoute needs trustedProxies: the network of its proxy. Otherwise, all viewers share the limits of one address." }}
 {{- end }}
----
-# There is no portable way to refuse a path, so /metrics leads to a closed port. A controller might skip a Service without pods.
-apiVersion: v1
-kind: Service
-metadata: {{- include "tritontube.metadata" (list . "closed") | nindent 2 }}
-spec:
-  selector: {{- $selector }}
-  ports: [{name: http, port: 9}]
 {{- if .Values.ingress.enabled }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -56,7 +48,6 @@ spec:
     - host: {{ quote $host }}
       http:
         paths:
-          - {path: /metrics, pathType: Prefix, backend: {service: {name: {{ .Release.Name }}-closed, port: {name: http}}}}
           - {path: /, pathType: Prefix, backend: {service: {name: {{ .Release.Name }}-site, port: {name: http}}}}
 {{- end }}
 {{- if $route.enabled }}
@@ -75,8 +66,6 @@ spec:
     {{- end }}
   hostnames: [{{ quote $host }}]
   rules:
-    - matches: [{path: {type: PathPrefix, value: /metrics}}]
-      backendRefs: [{group: "", kind: Service, name: {{ .Release.Name }}-closed, port: 9, weight: 1}]
     - matches: [{path: {type: PathPrefix, value: /}}]
       backendRefs: [{group: "", kind: Service, name: {{ .Release.Name }}-site, port: 80, weight: 1}]
       {{- with dig "requestTimeout" "0s" $route }}

@@ -1,13 +1,15 @@
 {{/* As hooks, the secrets are no part of the release. So no upgrade, rollback or uninstall touches them. */}}
 {{- if .Values.generateSecrets }}
-{{- if not (lookup "v1" "Secret" .Release.Namespace (print .Release.Name "-cluster")) }}
+{{- range $name, $file := dict "cluster" "cluster.secret" "metrics" "metrics.token" }}
+{{- if not (lookup "v1" "Secret" $.Release.Namespace (print $.Release.Name "-" $name)) }}
 ---
 apiVersion: v1
 kind: Secret
-metadata: {{- include "tritontube.metadata" (list . "cluster") | nindent 2 }}
+metadata: {{- include "tritontube.metadata" (list $ $name) | nindent 2 }}
   annotations: {helm.sh/hook: "pre-install,pre-upgrade", helm.sh/hook-weight: "-1"}
 data:
-  cluster.secret: {{ randAlphaNum 64 | b64enc }}
+  {{ $file }}: {{ randAlphaNum 64 | b64enc }}
+{{- end }}
 {{- end }}
 {{- $ownEtcd := eq (include "tritontube.metadataForm" .) "own-etcd" }}
 {{- if and $ownEtcd (not (lookup "v1" "Secret" .Release.Namespace (print .Release.Name "-etcd"))) }}

@@ -32,5 +32,9 @@ spec:
             - {name: secrets, mountPath: /run/tritontube}
       volumes:
         - name: secrets
-          secret: {secretName: {{ .Release.Name }}-cluster, defaultMode: 288} # 0440
+          projected:
+            defaultMode: 288 # 0440
+            sources:
+              - secret: {name: {{ .Release.Name }}-cluster}
+              - secret: {name: {{ .Release.Name }}-metrics, optional: true}
 {{- end }}

@@ -17,6 +17,7 @@
             defaultMode: 288 # 0440
             sources:
               - secret: {name: {{ .Release.Name }}-cluster}
+              - secret: {name: {{ .Release.Name }}-metrics, optional: true}
               {{- if eq (include "tritontube.metadataForm" .) "own-etcd" }}
               - secret:
                   name: {{ .Release.Name }}-etcd
