@@ -23,6 +23,7 @@ async fn commands_send_loans_and_ends_and_show_them() {
     let available_from = "2027-02-01T08:00:00Z".parse().ok();
     cells.loan = Some(Loan {
         allow_download: false,
+        needs_launch: false,
         collection: id,
         title: "Biology".to_owned(),
         lent_by: None,

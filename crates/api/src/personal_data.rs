@@ -97,7 +97,7 @@ const ACCOUNT: &[Extract] = &[
     by_key("account", ACCOUNT_FIELDS),
     Extract { each_of: Some("leads"), ..by_key("led-groups", &["group"]) },
     Extract { each_of: Some("platforms"), ..by_key("learning-platforms", &["platform", "subject"]) },
-    Extract { each_of: Some("courses"), ..by_key("courses", &["collection", "teaches", "since"]) },
+    Extract { each_of: Some("courses"), ..by_key("courses", &["collection", "teaches", "since", "opened"]) },
 ];
 const ACCOUNT_FIELDS: &[&str] = &[
     "id",

@@ -117,10 +117,11 @@ impl Accounts {
             Some(known) => users::find(self, known.value.user_id).await?,
             None => None,
         };
+        let enrolment = self.enrolment_of(message, collection).await?;
         let Some(before) = found else {
             users::check_room(self).await?;
             let mut user = new_user(message, &identity, self.now());
-            enrol(&mut user, message, collection, self.now());
+            user.enrol(enrolment);
             let pointer = NameRecord { v: 1, user_id: user.id };
             let change = change.put(identity.key(), Expect::unchanged(known.as_ref()), &pointer)?;
             let change = users::with_new_person(change, &user)?;
@@ -130,7 +131,7 @@ impl Accounts {
             return Err(Refusal::new("disabled", "The account for videos is disabled. Ask an administrator."));
         }
         let mut user = before.value.clone();
-        enrol(&mut user, message, collection, self.now());
+        user.enrol(enrolment);
         if user.is_only_of(identity.platform) {
             let known = Some(user.display_name).filter(|name| is_name(name));
             let name = message.name.as_deref().and_then(usable_name).or(known);
@@ -143,12 +144,18 @@ impl Accounts {
         };
         Ok((user, change))
     }
-}
 
-/// A launch never takes a right. Moodle lets instructors switch to the role of a learner, which must not end their loans.
-fn enrol(user: &mut UserRecord, message: &LaunchMessage, collection: CollectionId, now: Timestamp) {
-    let new = Enrolment::new(collection, message.course.platform, message.teaches, now);
-    user.enrol(Enrolment { administers: message.administers, ..new });
+    /// A launch never takes a right. Moodle lets instructors switch to the role of a learner, which must not end their loans.
+    async fn enrolment_of(&self, message: &LaunchMessage, collection: CollectionId) -> Result<Enrolment, Refusal> {
+        let mut enrolment = Enrolment::new(collection, message.course.platform, message.teaches, self.now());
+        enrolment.administers = message.administers;
+        if let Some(id) = message.launch(collection).video.filter(|_| !message.teaches)
+            && self.store().video(id).await?.is_some_and(|video| video.value.needs_launch_in(collection))
+        {
+            enrolment.opened.insert(id, self.now());
+        }
+        Ok(enrolment)
+    }
 }
 
 fn title_of(message: &LaunchMessage) -> Option<String> {

@@ -1,6 +1,6 @@
 //! Changes the courses of people: after a platform's list of members, and when accounts are joined or separated.
 
-use std::collections::HashMap;
+use std::{cmp::Reverse, collections::HashMap};
 
 use jiff::{SignedDuration, Timestamp};
 use triton_api::{
@@ -29,6 +29,8 @@ use crate::{
 const JOINABLE_FOR: SignedDuration = SignedDuration::from_mins(10);
 /// The number of people that one change edits. Each may have hundreds of courses.
 const PEOPLE_PER_CHANGE: usize = 10;
+/// The number of opened links that a person's record keeps, over all courses. An earlier link only has to be opened again.
+const OPENED_MAX: usize = 500;
 
 /// The complete list of a course's active members.
 #[derive(Debug, Clone)]
@@ -71,8 +73,12 @@ impl UserRecord {
     }
 
     /// Adds a course, or makes its learner an instructor. Only this moment makes a creator, so an administrator can undo it.
-    pub(crate) fn enrol(&mut self, new: Enrolment) {
-        let known = self.courses.iter_mut().find(|known| known.collection == new.collection);
+    pub(crate) fn enrol(&mut self, mut new: Enrolment) {
+        let mut known = self.courses.iter_mut().find(|known| known.collection == new.collection);
+        if let Some(known) = &mut known {
+            new.opened.append(&mut known.opened);
+            known.opened.clone_from(&new.opened);
+        }
         if new.teaches && known.as_ref().is_none_or(|known| !known.teaches) {
             self.role = self.role.max(Role::Creator);
         }
@@ -83,6 +89,16 @@ impl UserRecord {
             None => self.courses.push(new),
         }
         self.courses.drain(..self.courses.len().saturating_sub(COURSES_MAX));
+        self.forget_earliest_links();
+    }
+
+    fn forget_earliest_links(&mut self) {
+        let mut times: Vec<Timestamp> = self.courses.iter().flat_map(|one| one.opened.values().copied()).collect();
+        times.sort_unstable_by_key(|time| Reverse(*time));
+        let Some(forgotten) = times.get(OPENED_MAX) else { return };
+        for course in &mut self.courses {
+            course.opened.retain(|_, at| *at > *forgotten);
+        }
     }
 
     fn follow(&mut self, collection: CollectionId, list: &MemberList) {

@@ -25,7 +25,7 @@ pub struct Launch {
     pub collection: CollectionId,
     /// True if the person came as an instructor. Instructors can also look at their course as a learner.
     pub teaches: bool,
-    /// The video that the platform's link names. This grants nothing.
+    /// The video that the platform's link names. People can watch it only if the course has it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub video: Option<VideoId>,
     /// The course in which this video was picked. It differs from `collection` in a copied course.

@@ -138,7 +138,7 @@ impl<'a> Shares<'a> {
             Principal::AnyoneWithAddress => other.is_restricted(),
             Principal::Accounts => other == Visibility::Private,
             Principal::Group(_) | Principal::Person(_) => both == Visibility::Private,
-            Principal::Learners(_) | Principal::Guests(_) => both.is_restricted(),
+            Principal::Learners(_) | Principal::Openers(..) | Principal::Guests(_) => both.is_restricted(),
             _ => false,
         };
         let mut added: Vec<Principal<'a>> = self.people(via).filter(is_added).collect();

@@ -62,6 +62,7 @@ pub(super) fn means(admission: &Admission<'_>, person: &Person) -> bool {
         Principal::Group(name) => !is_launched && is_in(name),
         Principal::Person(id) => !is_launched && id == person.id,
         Principal::Learners(course) => is_reached && learning.enrolment(course).is_some(),
+        Principal::Openers(course, video) => is_reached && learning.has_opened(course, video),
         Principal::Sender(id) => (!is_launched || learning.only == collection) && id == person.id,
         Principal::Owner(id) => is_reached && !person.is_launched_learner() && id == person.id,
         Principal::Editor(id) => can_edit && id == person.id,

@@ -1,7 +1,10 @@
 //! Compares a person before and after a change, as [`triton_records::audience`] does for videos and collections.
 
 use jiff::Timestamp;
-use triton_records::audience::{Memberships, Principal};
+use triton_records::{
+    Enrolment,
+    audience::{Memberships, Principal},
+};
 
 use crate::records::UserRecord;
 
@@ -37,7 +40,7 @@ impl UserRecord {
     pub(crate) fn memberships(&self) -> Memberships {
         let of_account = [Principal::Person(self.id), Principal::Accounts].map(|who| (who, self.created_at));
         let of_groups = self.groups.iter().map(|group| (Principal::Group(group), self.member_since(group)));
-        let of_courses = self.courses.iter().flat_map(|course| course.principals().map(|who| (who, course.since)));
+        let of_courses = self.courses.iter().flat_map(Enrolment::memberships);
         let all = of_account.into_iter().chain(of_groups).chain(of_courses);
         all.map(|(who, since)| (who, self.returned_at.map_or(since, |returned_at| returned_at.max(since)))).collect()
     }

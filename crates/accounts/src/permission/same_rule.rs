@@ -98,7 +98,11 @@ async fn lists_and_media_follow_the_rules_of_may() {
                 let loan = video.loan_to(collection.id);
                 let is_member =
                     (video.collection == Some(collection.id) || loan.is_some()) && video.deleted_at.is_none();
-                let waits = !is_in_charge && loan.is_some_and(|loan| loan.available_from == Some(Timestamp::MAX));
+                let finds_picked = viewer != ListViewer::Public && has_opened(&caller, collection, video);
+                let is_early = |loan: &LoanRecord| {
+                    loan.available_from == Some(Timestamp::MAX) || (loan.needs_launch && !finds_picked)
+                };
+                let waits = !is_in_charge && loan.is_some_and(is_early);
                 let expected = !waits && ((is_member && is_presentable(&caller, video)) || is_listed(true, video));
                 assert_eq!(inside.contains(&video.id), expected, "inside: {caller:?} {collection:?} {video:?}");
                 assert!(
@@ -188,7 +192,10 @@ fn loan_grants_only_watching_within_all_times() {
             );
         }
         let admits = |borrower: &CollectionRecord| {
-            let has_started = |loan: &LoanRecord| loan.available_from != Some(Timestamp::MAX);
+            let reads = matches!(&caller, Identity::Person(person) if person.scopes.contains(&Scope::Read));
+            let is_opened = reads && has_opened(&caller, borrower, &video);
+            let has_started =
+                |loan: &LoanRecord| loan.available_from != Some(Timestamp::MAX) && (!loan.needs_launch || is_opened);
             video.loan_to(borrower.id).is_some_and(|loan| {
                 is_in_charge_of(&caller, borrower, Timestamp::now())
                     || (has_started(loan) && may_collection(&caller, Action::Watch, borrower, Timestamp::now()))
@@ -250,6 +257,13 @@ fn launched(caller: &Identity) -> Option<CollectionId> {
     if let Identity::Person(person) = caller { person.learning.only } else { None }
 }
 
+fn has_opened(caller: &Identity, collection: &CollectionRecord, video: &VideoRecord) -> bool {
+    let Identity::Person(person) = caller else { return false };
+    collection.course.is_some()
+        && person.learning.reaches(collection.id)
+        && person.learning.has_opened(collection.id, video.id)
+}
+
 /// Reads an audience as a person would.
 fn is_named(caller: &Identity, admitted: &Admitted<'_>) -> bool {
     let includes = |who: &Principal<'_>| match (*who, caller) {
@@ -261,6 +275,7 @@ fn is_named(caller: &Identity, admitted: &Admitted<'_>) -> bool {
             person.groups.iter().any(|group| group == name)
         }
         (Principal::Learners(id), Identity::Person(person)) => person.learning.enrolment(id).is_some(),
+        (Principal::Openers(id, video), Identity::Person(person)) => person.learning.has_opened(id, video),
         (Principal::Instructors(id), Identity::Person(person)) => {
             person.learning.enrolment(id).is_some_and(|one| one.teaches)
         }
@@ -340,6 +355,8 @@ struct Random {
     /// The ids of all people. They are few, so that callers often are owners.
     ids: [UserId; 4],
     collections: [CollectionId; 16],
+    /// The loans that need a launch.
+    picks: Vec<(CollectionId, VideoId)>,
 }
 
 impl Random {
@@ -348,6 +365,7 @@ impl Random {
             rng: StdRng::seed_from_u64(SEED),
             ids: [(); 4].map(|()| UserId::generate()),
             collections: [(); 16].map(|()| CollectionId::generate()),
+            picks: Vec::new(),
         }
     }
 
@@ -368,7 +386,10 @@ impl Random {
         for id in
             self.some_of(&collections, 0.1).into_iter().filter(|id| video.collection != Some(*id)).collect::<Vec<_>>()
         {
+            let needs_launch = self.rng.random_bool(0.3);
+            self.picks.extend(needs_launch.then_some((id, video.id)));
             video.loans.push(LoanRecord {
+                needs_launch,
                 available_from: self.one_of(&TIMES),
                 ..LoanRecord::new(id, None, Timestamp::now())
             });
@@ -447,7 +468,9 @@ impl Random {
         let chosen = self.some_of(&collections, 0.2);
         let enrol = |collection| {
             let teaches = self.rng.random_bool(0.4);
-            Enrolment { since, ..Enrolment::new(collection, platform, teaches, Timestamp::now()) }
+            let picks = self.picks.iter().rev().take(VIDEOS as usize).filter(|(course, _)| *course == collection);
+            let opened = picks.filter(|_| self.rng.random_bool(0.5)).map(|(_, video)| (*video, since)).collect();
+            Enrolment { since, opened, ..Enrolment::new(collection, platform, teaches, Timestamp::now()) }
         };
         chosen.into_iter().map(enrol).collect()
     }

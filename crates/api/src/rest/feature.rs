@@ -75,11 +75,13 @@ pub enum Feature {
     Channels,
     /// Likes, reports, and requests for accounts.
     TakingPart,
+    /// Loans that learners get only after they have opened the link in their learning platform.
+    PickedLoans,
 }
 
 impl Feature {
     /// The features of this version.
-    pub const ALL: [Self; 36] = [
+    pub const ALL: [Self; 37] = [
         Self::Accounts,
         Self::DownloadSwitch,
         Self::DefaultAudience,
@@ -116,6 +118,7 @@ impl Feature {
         Self::LowLatency,
         Self::Channels,
         Self::TakingPart,
+        Self::PickedLoans,
     ];
 
     /// The name with which processes announce the feature. It never changes.
@@ -157,6 +160,7 @@ impl Feature {
             Self::LowLatency => "low-latency",
             Self::Channels => "channels",
             Self::TakingPart => "taking-part",
+            Self::PickedLoans => "picked-loans",
         }
     }
 
@@ -198,6 +202,7 @@ impl Feature {
             Self::CheapUploads => "serve broken segments of copied videos, and stall videos that wait for viewers",
             Self::LowLatency => "write and list their segments with a wrong length",
             Self::TakingPart => "keep the likes, the reports and the requests of removed people",
+            Self::PickedLoans => "show the videos of hidden activities to the whole course",
             Self::Channels => "keep the channels of removed people, and put videos into the channel of a new owner",
         }
     }
@@ -241,6 +246,7 @@ impl Feature {
             Self::LowLatency => "Giving streams a low latency",
             Self::Channels => "Creating channels",
             Self::TakingPart => "Allowing likes, reports or requests for accounts",
+            Self::PickedLoans => "Picking videos in a learning platform",
         }
     }
 }

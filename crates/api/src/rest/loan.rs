@@ -36,6 +36,9 @@ pub struct Loan {
     /// True if the audience of that collection may download the video while its downloads are on.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_download: bool,
+    /// True if the video was picked in a learning platform. A learner then gets it only after opening its link there.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_launch: bool,
 }
 
 /// Changes to a loan.

@@ -230,6 +230,7 @@ fn migrator() -> Migrator {
         migration(17, "hand-in senders", include_str!("../../../../migrations/0017_hand_in_senders.sql")),
         migration(18, "lent videos", include_str!("../../../../migrations/0018_lent_videos.sql")),
         migration(19, "channels", include_str!("../../../../migrations/0019_channels.sql")),
+        migration(20, "picked loans", include_str!("../../../../migrations/0020_picked_loans.sql")),
     ])
 }
 

@@ -1,7 +1,7 @@
 //! One reason why somebody may use a video or a collection.
 
 use jiff::Timestamp;
-use triton_api::{CollectionId, LinkId, UserId};
+use triton_api::{CollectionId, LinkId, UserId, VideoId};
 
 use super::Keepers;
 use crate::Availability;
@@ -62,6 +62,8 @@ pub enum Principal<'a> {
     Person(UserId),
     /// The members of the course that this collection stands for.
     Learners(CollectionId),
+    /// Those of them who have opened the platform's link to this video.
+    Openers(CollectionId, VideoId),
     Guests(LinkId),
     /// The person who has handed in the video. Lists do not offer it to them.
     Sender(UserId),
@@ -148,6 +150,7 @@ impl Principal<'_> {
             Self::Person(id) | Self::Sender(id) | Self::Owner(id) | Self::Editor(id) => format!("u:{id}"),
             Self::Group(name) | Self::EditorGroup(name) => format!("g:{name}"),
             Self::Learners(course) => format!("l:{course}"),
+            Self::Openers(course, video) => format!("o:{course}:{video}"),
             Self::Instructors(course) => format!("t:{course}"),
             Self::Guests(link) => format!("k:{link}"),
             Self::AudienceOf(collection) => format!("c:{collection}"),

@@ -231,7 +231,7 @@ fn holders(kept: Use, video: &VideoRecord, within: Within<'_>, now: Timestamp) -
 
 /// The names that stand for the people of this one. The last lacks those who do not count as people with an account.
 fn covering(name: &str) -> impl Iterator<Item = &str> {
-    let has_accounts = ["u:", "g:", "l:", "t:"].iter().any(|prefix| name.starts_with(prefix));
+    let has_accounts = ["u:", "g:", "l:", "o:", "t:"].iter().any(|prefix| name.starts_with(prefix));
     [EVERYBODY, name].into_iter().chain(has_accounts.then_some(PEOPLE))
 }
 

@@ -15,7 +15,7 @@ mod keepers;
 mod losses;
 
 use jiff::Timestamp;
-use triton_api::{CollectionId, LinkId, rest::video::Visibility};
+use triton_api::{CollectionId, LinkId, VideoId, rest::video::Visibility};
 
 pub use self::{
     admission::{Action, Admission, Principal, Use, Via},
@@ -47,7 +47,7 @@ pub fn for_use<'a>(wanted: Use, video: &'a VideoRecord, within: Within<'a>) -> i
     let of_own = viewers(video.visibility, &video.access, &video.links, None, Via::Own);
     let of_home =
         video.collection.into_iter().flat_map(move |id| through(id, home, Via::Home(id), Availability::default()));
-    let of_loans = video.loans.iter().flat_map(move |loan| of_loan(loan, within.borrowers));
+    let of_loans = video.loans.iter().flat_map(move |loan| of_loan(video.id, loan, within.borrowers));
     let own_times = video.availability();
     let watchers = of_own.chain(of_home).chain(of_loans).map(move |admission| {
         // A link tells its guests the address of the video.
@@ -73,7 +73,8 @@ pub fn of_collection(collection: &CollectionRecord) -> impl Iterator<Item = Admi
     owner.into_iter().chain(editors).chain(viewers)
 }
 
-/// The admission of the viewers of the home or of a borrower, whoever they are. It lacks the end of that collection.
+/// The admission of the viewers of the home or of a borrower, whoever they are. It lacks the end of that collection, and
+/// ignores that learners may have to open a link first.
 pub fn of_viewers(video: &VideoRecord, collection: CollectionId) -> Option<Admission<'_>> {
     for_use(Use::Find, video, Within::default()).find(|one| one.who == Principal::AudienceOf(collection))
 }
@@ -92,12 +93,22 @@ pub fn guests_download(video: &VideoRecord, home: Option<&CollectionRecord>, lin
 
 /// A loan lets the audience and the editors of the borrower watch. Its start does not bind the editors.
 /// It can also allow downloads, but never to guests.
-fn of_loan<'a>(loan: &'a LoanRecord, borrowers: &'a [CollectionRecord]) -> impl Iterator<Item = Admission<'a>> {
+fn of_loan<'a>(
+    video: VideoId,
+    loan: &'a LoanRecord,
+    borrowers: &'a [CollectionRecord],
+) -> impl Iterator<Item = Admission<'a>> {
     let via = Via::Loan(loan.collection);
     let borrower = borrowers.iter().find(|borrower| borrower.id == loan.collection);
     let editors = borrower.into_iter().flat_map(editors).map(move |who| Admission::new(who, via, Action::Watch));
     let times = Availability { from: loan.available_from, until: None };
-    through(loan.collection, borrower, via, times).chain(editors).map(move |one| {
+    let viewers = through(loan.collection, borrower, via, times).filter_map(move |one| match one.who {
+        _ if !loan.needs_launch => Some(one),
+        Principal::Learners(course) => Some(Admission { who: Principal::Openers(course, video), ..one }),
+        Principal::Owner(_) | Principal::AudienceOf(_) => Some(one),
+        _ => None,
+    });
+    viewers.chain(editors).map(move |one| {
         let downloads = loan.allow_download && !matches!(one.who, Principal::Guests(_));
         Admission { downloads, ..one }
     })

@@ -1,6 +1,6 @@
 //! Ties collections and people to the courses of learning platforms.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -88,6 +88,9 @@ pub struct Enrolment {
     pub may_assist: bool,
     /// The time of the first launch with this role.
     pub since: Timestamp,
+    /// The picked videos whose links the person has opened, each with the time of the first launch.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub opened: BTreeMap<VideoId, Timestamp>,
     /// Fields of newer versions.
     #[serde(flatten)]
     pub rest: UnknownFields,
@@ -104,6 +107,7 @@ impl Enrolment {
             is_unlisted: teaches,
             may_assist: teaches,
             since: now,
+            opened: BTreeMap::new(),
             rest: UnknownFields::new(),
         }
     }
@@ -112,5 +116,11 @@ impl Enrolment {
     pub fn principals<'a>(&self) -> impl Iterator<Item = Principal<'a>> + use<'a> {
         let instructors = self.teaches.then_some(Principal::Instructors(self.collection));
         std::iter::once(Principal::Learners(self.collection)).chain(instructors)
+    }
+
+    /// These principals and those of the opened links, each with the time since which the person belongs to it.
+    pub fn memberships(&self) -> impl Iterator<Item = (Principal<'_>, Timestamp)> {
+        let openers = self.opened.iter().map(|(video, at)| (Principal::Openers(self.collection, *video), *at));
+        self.principals().map(|who| (who, self.since)).chain(openers)
     }
 }

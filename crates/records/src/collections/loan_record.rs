@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use triton_api::{CollectionId, UnknownFields, UserId};
 
-use crate::CollectionRecord;
+use crate::{CollectionRecord, VideoRecord};
 
 /// Lets the audience of a collection watch a video whose home it is not. It is a part of the video's record.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,6 +20,10 @@ pub struct LoanRecord {
     /// True if the audience may also download the video. Older processes refuse these downloads.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_download: bool,
+    /// True if the video was picked in a learning platform, which may hide its link. Among the audience of the course, only
+    /// the learners who have opened that link may watch.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_launch: bool,
     /// Changes with a later start, which ends earlier grants. It begins at a random value, so that a second loan to the same
     /// collection does not revive the grants of the first.
     pub epoch: u32,
@@ -37,9 +41,17 @@ impl LoanRecord {
             created_at,
             available_from: None,
             allow_download: false,
+            needs_launch: false,
             epoch,
             rest: UnknownFields::new(),
         }
+    }
+}
+
+impl VideoRecord {
+    /// Returns true if the learners of this course get the video only after opening its link.
+    pub fn needs_launch_in(&self, course: CollectionId) -> bool {
+        self.loan_to(course).is_some_and(|loan| loan.needs_launch)
     }
 }
 

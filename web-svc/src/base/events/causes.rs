@@ -110,7 +110,10 @@ fn reach(video: &VideoRecord, now: Timestamp) -> Vec<(Recipient<'_>, Timestamp)>
         return Vec::new();
     }
     let start = |one: Admission<'_>| one.times().from.unwrap_or(Timestamp::UNIX_EPOCH);
-    let admissions = audience::for_use(Use::Find, video, Within::default()).filter(|one| !one.waits(now));
+    // A learner gets a picked video by opening it, so it is no news then.
+    let is_picked = |one: &Admission<'_>| one.via.collection().is_some_and(|id| video.needs_launch_in(id));
+    let admissions = audience::for_use(Use::Find, video, Within::default());
+    let admissions = admissions.filter(|one| !one.waits(now) && !is_picked(one));
     admissions.filter_map(|one| Some((recipient(video.visibility, one.who)?, start(one)))).collect()
 }
 

@@ -80,7 +80,7 @@ async fn named(
             Principal::AnyoneWithAddress => ("unlisted", None),
             Principal::Accounts => ("internal", None),
             Principal::Guests(_) => ("guests", None),
-            Principal::Learners(_) => ("learners", None),
+            Principal::Learners(_) | Principal::Openers(..) => ("learners", None),
             Principal::Instructors(_) => ("instructors", None),
             Principal::Sender(_) | Principal::AudienceOf(_) => continue,
             _ if found.len() > names_max => continue,

@@ -100,6 +100,7 @@ pub(crate) async fn loan(
         lent_by,
         available_from: loan.available_from,
         allow_download: loan.allow_download,
+        needs_launch: loan.needs_launch,
     }))
 }
 

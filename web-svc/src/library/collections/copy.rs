@@ -32,7 +32,7 @@ pub(crate) async fn copy(
         let collections = app.store.collections_of(&video).await?;
         // A video that the first class could not watch yet, such as the solutions, must not reach the second one.
         let was_shown = match audience::of_viewers(&video, original.id) {
-            Some(admission) => admission.share_times.has_begun(app.now()),
+            Some(admission) => admission.share_times.has_begun(app.now()) && !video.needs_launch_in(original.id),
             None => reaches_audience(&video, &collections, original, app.now()),
         };
         let is_managed = may(caller, Action::Manage, &video, &collections, app.now());
@@ -64,6 +64,6 @@ async fn fill(
     videos: &[VideoId],
     allow_download: bool,
 ) -> Result<(), ApiError> {
-    loans::commit(app, caller, copy.id, videos, allow_download).await?;
+    loans::commit(app, caller, copy.id, videos, allow_download, None).await?;
     entries::place(app, copy, videos, None).await
 }

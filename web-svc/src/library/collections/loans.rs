@@ -2,7 +2,7 @@
 //! lenders have lost the right.
 
 use jiff::Timestamp;
-use triton_accounts::{Action, AuditDetail, Identity, NotedChange, may};
+use triton_accounts::{Action, AuditDetail, Identity, NotedChange, launches::Launch, may};
 use triton_api::{
     CollectionId, ProblemType, UserId, VideoId,
     rest::{
@@ -12,7 +12,7 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::store::{AlikeLoans, LoanScope, StoreError};
-use triton_records::{CollectionRecord, LoanRecord, NoticeEntry, VideoRecord};
+use triton_records::{CollectionRecord, LoanRecord, NoticeEntry, VideoRecord, audience};
 
 use super::{entries, noted};
 use crate::{
@@ -37,27 +37,52 @@ pub(crate) async fn lend(
     if collection.saver().is_some() {
         return Err(ApiError::new(ProblemType::Unprocessable, "Your saved videos take only shortcuts."));
     }
+    let launch = launch_with_links(app, caller).await?;
     for id in ids {
         check_lendable(&Authorized::<Manage>::of(app, caller, *id).await?.video.value, collection.id)?;
     }
     entries::check_places(app, collection, ids, before).await?;
-    let lent = commit(app, caller, collection.id, ids, false).await?;
+    let lent = commit(app, caller, collection.id, ids, false, launch.as_ref()).await?;
     app.accounts.note(caller, lent.into_iter().map(|id| noted_loan("video-lent", id, collection.id)).collect()).await;
     entries::place(app, collection, ids, before).await
 }
 
-/// Lends videos that the caller manages. Returns those that were not lent before.
+/// The caller's launch, if it picks videos for links, or confirms those of a copied course.
+async fn launch_with_links(app: &Library, caller: &Identity) -> Result<Option<Launch>, ApiError> {
+    if !matches!(caller, Identity::Person(person) if person.learning.only.is_some()) {
+        return Ok(None);
+    }
+    let launch = app.accounts.launch_of(caller).await?;
+    if launch.editor.is_none() && launch.video.is_none() {
+        return Ok(None);
+    }
+    app.membership.require(Feature::PickedLoans)?;
+    Ok(Some(launch))
+}
+
+/// The platform may hide the link to a video. In a copied course, only those need none that the whole original course had.
+fn needs_launch(launch: &Launch, video: &VideoRecord) -> bool {
+    let has_had_it = |course| audience::of_viewers(video, course).is_some() && !video.needs_launch_in(course);
+    launch.editor.is_some() || !launch.picked_in.is_some_and(has_had_it)
+}
+
+/// Lends videos that the caller manages. Returns those whose loans have changed. No existing loan loses viewers.
 pub(super) async fn commit(
     app: &Library,
     caller: &Identity,
     collection: CollectionId,
     ids: &[VideoId],
     allow_download: bool,
+    launch: Option<&Launch>,
 ) -> Result<Vec<VideoId>, ApiError> {
     let add = |video: &mut VideoRecord| {
         check_lendable(video, collection)?;
-        if video.collection != Some(collection) && video.loan_to(collection).is_none() {
-            video.loans.push(LoanRecord { allow_download, ..LoanRecord::new(collection, caller.user_id(), app.now()) });
+        let needs_launch = launch.is_some_and(|launch| needs_launch(launch, video));
+        if let Some(loan) = video.loans.iter_mut().find(|loan| loan.collection == collection) {
+            loan.needs_launch &= needs_launch;
+        } else if video.collection != Some(collection) {
+            let loan = LoanRecord::new(collection, caller.user_id(), app.now());
+            video.loans.push(LoanRecord { allow_download, needs_launch, ..loan });
         }
         Ok(())
     };

@@ -145,6 +145,11 @@ fn feature_of_loans_and_ends(record: &MetadataRecord) -> Option<Feature> {
     }
 }
 
+fn has_picked_loan(record: &MetadataRecord) -> bool {
+    let has_one = |video: VideoRecord| video.loans.iter().any(|loan| loan.needs_launch);
+    RecordKind::of(&record.key) == RecordKind::Video && serde_json::from_str(record.value.get()).is_ok_and(has_one)
+}
+
 fn has_descriptions(record: &MetadataRecord) -> bool {
     let has_some = |video: VideoRecord| video.has_descriptions();
     RecordKind::of(&record.key) == RecordKind::Video && serde_json::from_str(record.value.get()).is_ok_and(has_some)
@@ -180,6 +185,9 @@ fn is_of_assignments(record: &MetadataRecord) -> bool {
 
 /// The newest feature that a record needs.
 pub(crate) fn feature_of(record: &MetadataRecord) -> Option<Feature> {
+    if has_picked_loan(record) {
+        return Some(Feature::PickedLoans);
+    }
     if matches!(RecordKind::of(&record.key), RecordKind::Like | RecordKind::Report | RecordKind::AccountRequest) {
         return Some(Feature::TakingPart);
     }

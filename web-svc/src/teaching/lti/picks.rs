@@ -1,6 +1,7 @@
 //! Answers a platform's editor with links to videos (deep linking), and finds the videos that a copied course lacks.
 //!
-//! A link only names its video. The loan to the course is what lets people watch it.
+//! A learner needs two things to watch a picked video: its loan to the course, and one launch of its link. The platform never
+//! tells that it hides a link, but it launches none that it hides.
 
 use serde_json::{Value, json};
 use triton_accounts::{Identity, launches::Launch};

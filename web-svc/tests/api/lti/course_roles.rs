@@ -32,7 +32,8 @@ async fn loans_outlast_a_manager_but_not_a_teacher_who_has_left() {
     let lend = async |visit: Visit| {
         let lender = Launched::by(platform, &visit.picking()).await;
         let video = campus.video_of(&lender).await;
-        lender.pick(platform, json!({"videos": [video]})).await;
+        let link = lender.pick(platform, json!({"videos": [video]})).await.remove(0);
+        Launched::by(platform, &Visit::learner("anna", "bio").opening(&link)).await;
         (lender, video)
     };
     let (manager, of_manager) = lend(Visit::instructor("max", "bio").without_enrolment()).await;

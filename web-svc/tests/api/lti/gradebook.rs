@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use triton_testkit::{Dialect, Visit, Work, eventually};
 
 use super::{Campus, LAUNCH, Launched, VIDEOS};
-use crate::{SETTLE_DEADLINE, api::statistics::course::view, support::callers::Caller};
+use crate::{SETTLE_DEADLINE, api::collections::loans::lend, api::statistics::course::view, support::callers::Caller};
 
 /// The time for which the grade of somebody who has not finished waits.
 const WATCHING_PAUSE: Duration = Duration::from_secs(61);
@@ -98,6 +98,7 @@ async fn only_learners_get_grades_and_only_if_the_instructor_asks() {
 async fn watching_counts_for_every_link_that_the_learner_has_opened() {
     let graded = Graded::start(Dialect::Moodle).await;
     let Graded { campus, video, .. } = &graded;
+    lend(&campus.instructor("tom", "bio").await.caller, video, &graded.teacher.course, 200).await;
     let in_course = campus.learner("anna", "bio").await;
     assert_eq!(in_course.json(&graded.path()).await, json!({"has_graded_link": true, "course_has_grades": true}));
     in_course.send(Method::POST, &graded.path(), view(&[[0, 1000]]), 409).await;

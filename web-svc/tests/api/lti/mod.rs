@@ -4,6 +4,7 @@ mod connecting;
 mod course_members;
 mod course_roles;
 mod gradebook;
+mod hidden_links;
 mod joined_accounts;
 mod kept_grades;
 mod launch_checks;

@@ -61,6 +61,9 @@ async fn copied_course_gets_its_videos_from_an_instructor_who_may_lend_them() {
     assert_eq!(watch(&anna, &videos[0]).await, 404, "the launch of the owner is no confirmation");
     let confirmation = json!({"ids": ids, "lend": true});
     teacher.send(Method::POST, &format!("{}/videos", teacher.course_path()), confirmation, 200).await;
-    assert_eq!([watch(&anna, &videos[0]).await, watch(&anna, &videos[1]).await], [200, 200]);
+    let statuses = [watch(&anna, &videos[0]).await, watch(&anna, &videos[1]).await];
+    assert_eq!(statuses, [404, 200], "only the second was for the whole original course");
+    Launched::by(platform, &Visit::learner("anna", "copy").opening(&links[0])).await;
+    assert_eq!(watch(&anna, &videos[0]).await, 200);
     assert_eq!(teacher.json(LAUNCH).await["unconfirmed"], json!([]));
 }

@@ -49,7 +49,7 @@ test('a video of an instructor reaches the learners of a course, and nobody else
   await test.step('the progress is reported, and after a reload the learner continues with the part that has not counted', () =>
     continueWatching(campus, frame));
   await test.step('the back button returns to the earlier launch', () => returnToLaunch(campus));
-  await test.step('a learner who comes another way is told that it does not count', () => watchUngraded(campus));
+  await test.step('a learner finds it only after opening a link, and is told if it does not count', () => watchUngraded(campus));
   await test.step('the recorder opens in its own window', () => openRecorder(campus));
   await test.step('a learner of another course gets 404, until its instructor confirms the copy', () => confirmCopy(campus, custom));
   const address = await test.step('a launch works without any cookie', () => launchWithoutCookies(campus));
@@ -153,8 +153,12 @@ async function returnToLaunch({ page, launch }) {
   await expect(page.frameLocator('iframe').getByText('Watching this video counts')).toBeVisible();
 }
 
-async function watchUngraded({ session, launch }) {
-  const frame = await launch({ ...LEARNER, name: 'Cleo' });
+async function watchUngraded({ video, session, launch }) {
+  const cleo = { ...LEARNER, name: 'Cleo' };
+  const before = await launch(cleo);
+  await expect(before.getByText('No videos').first()).toBeVisible();
+  await expect(button(await launch({ ...cleo, custom: { video } }), 'Watch without a grade')).toBeVisible();
+  const frame = await launch(cleo);
   await frame.getByRole('link', { name: 'Mitosis' }).first().click();
   await expect(button(frame, 'Watch without a grade')).toBeVisible();
   await expect(frame.locator('video')).toHaveCount(0);

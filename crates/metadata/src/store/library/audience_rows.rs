@@ -54,7 +54,8 @@ pub(in crate::store) async fn put_video(
 ) -> Result<(), StoreError> {
     let tags: Value = video.tags.iter().map(|tag| json!([folded_tag(tag), tag])).collect();
     let loan = |loan: &LoanRecord| {
-        json!([loan.collection, loan.lender, loan.available_from.map_or(0, Timestamp::as_millisecond)])
+        let from_ms = loan.available_from.map_or(0, Timestamp::as_millisecond);
+        json!([loan.collection, loan.lender, from_ms, loan.needs_launch])
     };
     let loans: Value = video.loans.iter().map(loan).collect();
     let former = video.only_viewers().map(former_row);
@@ -64,8 +65,8 @@ pub(in crate::store) async fn put_video(
     for (delete, insert, rows) in [
         (
             "DELETE FROM video_loans WHERE video = ?",
-            "INSERT OR IGNORE INTO video_loans (video, collection, lender, from_ms)
-             SELECT ?, value ->> 0, value ->> 1, value ->> 2 FROM json_each(?)",
+            "INSERT OR IGNORE INTO video_loans (video, collection, lender, from_ms, needs_launch)
+             SELECT ?, value ->> 0, value ->> 1, value ->> 2, value ->> 3 FROM json_each(?)",
             loans.to_string(),
         ),
         (
@@ -96,8 +97,8 @@ pub(in crate::store) async fn put_video(
 /// The former copies have gone with the former rows of the loans.
 async fn copy_for_borrowers(connection: &mut SqliteConnection, row_id: i64) -> Result<(), StoreError> {
     let mut query = QueryBuilder::new(format!(
-        "INSERT INTO lent_videos (collection, video, from_ms, {ENTRY_COLUMNS})
-         SELECT l.collection, l.video, l.from_ms, {ENTRY_COLUMNS}
+        "INSERT INTO lent_videos (collection, video, from_ms, needs_launch, {ENTRY_COLUMNS})
+         SELECT l.collection, l.video, l.from_ms, l.needs_launch, {ENTRY_COLUMNS}
          FROM video_loans l JOIN videos v ON v.row_id = l.video WHERE l.video = "
     ));
     query.push_bind(row_id).build().execute(connection).await.during("listing a lent video").map(drop)

@@ -52,7 +52,7 @@ pub struct CollectionListing {
 pub struct EntryListing {
     /// Somebody who may watch the collection. Their own rights decide about shortcuts and withheld videos.
     pub viewer: ListViewer,
-    /// True if the viewer is in charge of the collection, and so finds loans before their start.
+    /// True if the viewer is in charge of the collection, and so finds loans before their start, and without a launch.
     pub is_in_charge: bool,
     /// The guest link with which the viewer came.
     pub link: Option<LinkId>,
@@ -172,6 +172,8 @@ impl Store {
         }
         if !listing.is_in_charge {
             query.push(" AND ifnull(v.from_ms, 0) <= ").push_bind(self.now().as_millisecond());
+            listing.viewer.push_has_opened(query.push(" AND (NOT v.needs_launch OR "), "v.borrower");
+            query.push(")");
         }
         query.push(" AND ((v.is_member AND ");
         let mut ways = Vec::from_iter(listing.link.map(|link| Principal::Guests(link).name()));
@@ -249,12 +251,14 @@ fn select_entries(collection: &CollectionRecord, entries: &EntriesRecord) -> Que
     let mut query = QueryBuilder::new(format!(
         "SELECT json_group_array(json_array(v.id, {title}, {recorded_ms}, v.duration_ms, v.is_unreleased, v.downloads_off,
                                            v.from_ms IS NOT NULL))
-         FROM (SELECT row_id, row_id AS entry, NULL AS from_ms, TRUE AS is_member, {ENTRY_COLUMNS} FROM videos WHERE collection = "
+         FROM (SELECT row_id, row_id AS entry, NULL AS borrower, NULL AS from_ms, FALSE AS needs_launch, TRUE AS is_member,
+                      {ENTRY_COLUMNS} FROM videos WHERE collection = "
     ));
     query.push_bind(id.clone());
-    query.push(format_args!(" UNION ALL SELECT video, video, from_ms, TRUE, {ENTRY_COLUMNS} FROM lent_videos"));
-    query.push(" WHERE collection = ").push_bind(id.clone());
-    query.push(format_args!(" UNION ALL SELECT row_id, row_id, NULL, FALSE, {ENTRY_COLUMNS} FROM videos"));
+    query
+        .push(format_args!(" UNION ALL SELECT video, video, collection, from_ms, needs_launch, TRUE, {ENTRY_COLUMNS}"));
+    query.push(" FROM lent_videos WHERE collection = ").push_bind(id.clone());
+    query.push(format_args!(" UNION ALL SELECT row_id, row_id, NULL, NULL, FALSE, FALSE, {ENTRY_COLUMNS} FROM videos"));
     query.push(" WHERE id IN (SELECT value FROM json_each(").push_bind(json_list(&entries.shortcuts));
     query.push(")) AND NOT EXISTS (SELECT 1 FROM video_loans l WHERE l.video = videos.row_id AND l.collection = ");
     query.push_bind(id).push(")) v WHERE +v.state <> ").push_bind(DELETED);

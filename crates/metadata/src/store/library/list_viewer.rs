@@ -68,6 +68,11 @@ impl Learning {
     pub fn enrolment(&self, collection: CollectionId) -> Option<&Enrolment> {
         self.courses.iter().find(|course| course.collection == collection)
     }
+
+    /// Returns true if the person has opened the link to this video in this course.
+    pub fn has_opened(&self, course: CollectionId, video: VideoId) -> bool {
+        self.enrolment(course).is_some_and(|one| one.opened.contains_key(&video))
+    }
 }
 
 /// The number of videos for which a query evaluates the condition.
@@ -203,6 +208,21 @@ impl ListViewer {
         }
     }
 
+    /// Adds the condition that the viewer has opened the link to the video `v` in the collection with the id `course`. The
+    /// collection must still stand for a course, and so admit its learners.
+    pub(super) fn push_has_opened(&self, query: &mut QueryBuilder<Sqlite>, course: &str) {
+        let mut names = Vec::new();
+        if let Self::Person { learning, .. } = self {
+            for one in learning.courses.iter().filter(|one| learning.reaches(one.collection)) {
+                names.extend(one.opened.keys().map(|video| Principal::Openers(one.collection, *video).name()));
+            }
+        }
+        query.push(format_args!("('o:' || {course} || ':' || v.id IN (SELECT value FROM json_each("));
+        query.push_bind(json_list(names)).push(format_args!(
+            ")) AND EXISTS (SELECT 1 FROM collection_shares s WHERE s.collection = {course} AND s.principal = 'l:' || {course}))"
+        ));
+    }
+
     /// The names under which the person edits the homes of videos. A launch does not narrow them.
     fn editor_names(&self) -> Vec<String> {
         let Self::Person { id, groups, learning, .. } = self else { return Vec::new() };
@@ -256,7 +276,9 @@ impl<'a> Condition<'a> {
         }
         self.query.push("v.is_lent AND EXISTS (SELECT 1 FROM video_loans l WHERE l.video = v.row_id AND l.from_ms <= ");
         self.query.push_bind(self.now_ms).push(" AND ");
-        self.is_finder("l.collection").push("))")
+        self.is_finder("l.collection").push(" AND (NOT l.needs_launch OR ");
+        self.viewer.push_has_opened(self.query, "l.collection");
+        self.query.push(")))")
     }
 
     fn is_finder(&mut self, collection: &str) -> &mut QueryBuilder<Sqlite> {

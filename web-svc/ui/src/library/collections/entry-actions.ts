@@ -110,7 +110,10 @@ function takeOut(video: Video, id: string, page: OpenCollection, list: CardList)
     if (isLent && video.loan?.allow_download) await allowLentDownload(id, video.id, true);
   };
   // An editor loses the right to manage somebody else's video when it leaves.
-  const canUndo = isAtHome ? video.can_own && page.collection?.can_manage : !isLent || video.can_manage;
+  const mayReturnHome = video.can_own && page.collection?.can_manage;
+  // A new loan would show a picked video to the whole course.
+  const mayLendAgain = video.can_manage && !video.loan?.needs_launch;
+  const canUndo = isAtHome ? mayReturnHome : !isLent || mayLendAgain;
   const text = page.collection?.is_saved ? m.collections_unsaved({ title }) : m.collections_taken_out({ title });
   return removeWithUndo(text, () => list.remove(video.id), remove, canUndo ? restore : null);
 }

@@ -15,6 +15,7 @@
     const [start, end] = [video.loan?.available_from ?? '', video.available_until ?? ''];
     const found: string[] = [];
     if (showsLoan) found.push(isAhead(start) ? m.loans_lent_from({ date: formatDate(start) }) : m.loans_lent());
+    if (showsLoan && video.loan?.needs_launch) found.push(m.loans_needs_launch());
     if (isAhead(end)) found.push(m.ends_until({ time: formatDate(end) }));
     return found.join(' · ');
   });

@@ -126,7 +126,7 @@
 <div class="foot">
   {#if attempt.error}<Notice error={attempt.error} />{/if}
   <p class="muted" role="status">
-    {isAdding ? m.lti_pick_wait() : m.lti_pick_hint()}
+    {isAdding ? m.lti_pick_wait() : m.lti_pick_after_opening()}
     {#if releases}{m.lti_pick_releases()}{/if}
   </p>
   <div class="buttons">
