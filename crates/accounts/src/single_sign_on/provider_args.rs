@@ -111,12 +111,8 @@ impl ProviderArgs {
         let listed: Result<Vec<AllowedClaim>, _> = list(&self.oidc_allow).map(str::parse).collect();
         let mut allowed = listed.map_err(ProviderError::Allow)?;
         if is_split_ldap_name(&allowed) {
-            tracing::warn!(
-                "--oidc-allow (TRITON_OIDC_ALLOW) seems to contain an LDAP name, but each comma begins another rule. So \
-                 `{}` is {} rules, and each of them admits people. Use --oidc-allow-claim for a value with commas",
-                self.oidc_allow,
-                allowed.len()
-            );
+            let reason = format!("`{}` seems to be one LDAP name, but each comma begins another rule", self.oidc_allow);
+            return Err(ProviderError::Allow(reason));
         }
         let lines = self.oidc_allow_claim.iter().flat_map(|text| text.lines()).map(str::trim);
         for line in lines.filter(|line| !line.is_empty()) {
