@@ -70,7 +70,8 @@ class PublicSite(unittest.TestCase):
 
     @classmethod
     def upload(cls):
-        video = cls.call("POST", "videos", files={"file": Path(os.environ["TRITON_CLIP"]).read_bytes()})["id"]
+        clip = Path(os.environ["TRITON_CLIP"]).read_bytes()
+        video = cls.call("POST", "videos?visibility=public", files={"file": clip})["id"]
         deadline = time.monotonic() + READY_SECONDS_MAX
         while cls.call("GET", f"videos/{video}")["state"] != "ready":
             assert time.monotonic() < deadline, "the video is not ready"

@@ -28,7 +28,7 @@ readonly STAGES=(
   "test api 510 : rust $PAGE"
   'test-system install-system 180 beside'
   'test-system build-system 210'
-  "test-system promises 270 : $SERVER checkers"
+  "test-system promises 360 : $SERVER checkers"
   'test-system ci-cache 45 beside : .ci/run'
   "test-system cluster-commands 45 beside : $SERVER README.md"
   "test-system integration 1200 : rust $PAGE/index.html"

@@ -115,7 +115,7 @@ class Installation:
     def _upload(self, state: str) -> str:
         """Uploads the clip, and returns its id when the video has this state."""
         with self.clip.open("rb") as clip:
-            video = self._post("/api/v1/videos", files={"file": clip})
+            video = self._post("/api/v1/videos?visibility=public", files={"file": clip})
         path = f"{self.web.url}/api/v1/videos/{video['id']}"
         self._wait(VIDEO_SECONDS_MAX, lambda: self.http.get(path).json()["state"] == state)
         return video["id"]

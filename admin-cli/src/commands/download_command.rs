@@ -9,7 +9,10 @@ use std::{
 
 use clap::Args;
 use serde_json::json;
-use triton_api::{VideoId, rest::library::DOWNLOAD_SELECTION_MAX};
+use triton_api::{
+    VideoId,
+    rest::{library::DOWNLOAD_SELECTION_MAX, video::DownloadQuality},
+};
 use triton_client::Download;
 
 use crate::{connection::Session, failure::Failure, progress_bar, quantities, table::plain};
@@ -39,6 +42,9 @@ pub(crate) struct Target {
     /// An existing folder, a new file, or `-` for standard output. No file is ever replaced
     #[arg(short, long, value_name = "PATH", default_value = ".")]
     output: PathBuf,
+    /// `best` or a largest size such as 720p for MP4, `audio` for M4A, or `original` [default: the original if you may have it, or else best]
+    #[arg(long)]
+    pub(crate) quality: Option<DownloadQuality>,
 }
 
 pub(crate) async fn run(
@@ -53,7 +59,7 @@ pub(crate) async fn run(
         if ids.len() > DOWNLOAD_SELECTION_MAX {
             return Err(Failure::Usage(format!("A ZIP file can have at most {DOWNLOAD_SELECTION_MAX} chosen videos.")));
         }
-        return target.save(session, session.client.download_videos(&ids).await?).await;
+        return target.save(session, session.client.download_videos(&ids, target.quality).await?).await;
     }
     if ids.len() > 1 && !is_folder {
         return Err(Failure::Usage(
@@ -61,9 +67,7 @@ pub(crate) async fn run(
         ));
     }
     for id in ids {
-        let client = &session.client;
-        let download = if cut { client.download_cut_video(id).await } else { client.download_video(id).await };
-        target.save(session, download?).await?;
+        target.save(session, session.client.download_video(id, target.quality, cut).await?).await?;
     }
     Ok(())
 }
@@ -71,7 +75,7 @@ pub(crate) async fn run(
 impl Target {
     /// The file gets its name when it is complete.
     pub(crate) async fn save(&self, session: &Session, mut download: Download) -> Result<(), Failure> {
-        let Self { output } = self;
+        let output = &self.output;
         if output == Path::new("-") {
             return copy(&mut download, &mut io::stdout(), Failure::from).await.map(drop);
         }

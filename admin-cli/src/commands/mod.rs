@@ -13,6 +13,7 @@ pub mod download_command;
 pub mod editing;
 pub(crate) mod group_command;
 pub(crate) mod job_command;
+mod link_flags;
 pub(crate) mod machine_command;
 pub(crate) mod mail_command;
 pub(crate) mod metadata;

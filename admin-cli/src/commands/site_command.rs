@@ -10,9 +10,6 @@ use crate::{
     table::{self, enum_name, fields},
 };
 
-const PUBLIC_UPLOADS: &str = "Uploads that name no audience are public on this site. To keep them to people with an \
-                              account, run `tritonctl site set --default-visibility internal` as an administrator.";
-
 #[derive(Debug, Subcommand)]
 pub(crate) enum SiteCommand {
     /// Show the name of the site, and the audience of new uploads
@@ -29,23 +26,14 @@ pub(crate) enum SiteCommand {
 
 pub(super) async fn run(session: &Session, command: SiteCommand) -> Result<(), Failure> {
     match command {
-        SiteCommand::Show => session.output.show(&session.client.site().await?, render)?,
+        SiteCommand::Show => session.output.show(&session.client.site().await?, render),
         SiteCommand::Set { default_visibility } => {
             let patch = SitePatch { default_visibility: Some(Some(default_visibility.into())), ..SitePatch::default() };
-            return session.output.show(&session.client.edit_site(&patch).await?, render);
+            session.output.show(&session.client.edit_site(&patch).await?, render)
         }
         SiteCommand::Steps => {
-            session.output.show(&session.client.next_steps().await?, |steps| render_steps(session, *steps))?;
+            session.output.show(&session.client.next_steps().await?, |steps| render_steps(session, *steps))
         }
-    }
-    advise_on_audience(session).await;
-    Ok(())
-}
-
-/// Says how to choose the audience of new uploads if nobody has done so. The command succeeds without this advice.
-pub(super) async fn advise_on_audience(session: &Session) {
-    if !session.output.is_json() && session.client.site().await.is_ok_and(|site| site.default_visibility.is_none()) {
-        session.output.note(PUBLIC_UPLOADS);
     }
 }
 

@@ -1,23 +1,24 @@
 //! `tritonctl stream`.
 
-use std::path::PathBuf;
-
 use clap::{Args, Subcommand};
-use jiff::{SignedDuration, Timestamp};
+use jiff::Timestamp;
 use serde::Serialize;
 use triton_api::{
     CollectionId, LinkId, Page, StreamId,
     rest::{
         live::LiveStatus,
+        share::NewShareLink,
         stream::{NewStream, NewStreamLink, Stream, StreamKey, StreamLink, StreamPatch, StreamQuery},
     },
 };
 
-use super::audience_flags::{AudienceFlags, names};
+use super::{
+    audience_flags::{AudienceFlags, names},
+    link_flags::LinkFlags,
+};
 use crate::{
     connection::Session,
     failure::Failure,
-    password_input,
     quantities::{self, bytes},
     table::{self, enum_name, fields},
 };
@@ -64,18 +65,8 @@ pub(crate) enum StreamCommand {
     Share {
         #[command(flatten)]
         stream: Chosen,
-        /// A name for the link, such as the person who gets it
-        #[arg(long)]
-        name: Option<String>,
-        /// Time until the link expires, such as 12h or 7d [default: never]
-        #[arg(long, value_name = "TIME", value_parser = quantities::duration)]
-        expires: Option<SignedDuration>,
-        /// File with a password for the link [default: no password]
-        #[arg(long, value_name = "FILE")]
-        password_file: Option<PathBuf>,
-        /// Let people download the recording
-        #[arg(long)]
-        download: bool,
+        #[command(flatten)]
+        link: LinkFlags,
         /// Let people watch all later broadcasts, too
         #[arg(long)]
         all_broadcasts: bool,
@@ -177,9 +168,8 @@ pub(crate) async fn run(session: &Session, command: StreamCommand) -> Result<(),
             session.output.note(&format!("Deleted {id}. Its videos stay."));
             Ok(())
         }
-        StreamCommand::Share { stream, name, expires, password_file, download, all_broadcasts } => {
-            let password = password_file.map(|file| password_input::read(Some(&file), "")).transpose()?;
-            let expires_at = expires.map(|time| Timestamp::now() + time);
+        StreamCommand::Share { stream, link, all_broadcasts } => {
+            let NewShareLink { name, expires_at, password, download } = link.into_link()?;
             let new = NewStreamLink { name, expires_at, password, download, all_broadcasts };
             session.output.show(&client.share_stream(stream.id, &new).await?, |created| created.link.url.clone())
         }

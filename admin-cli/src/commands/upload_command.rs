@@ -26,7 +26,7 @@ pub(crate) struct UploadCommand {
     /// Title of a single file [default: the file's name]
     #[arg(long)]
     title: Option<String>,
-    /// The people who can watch the videos [default: private in a collection; as in the site's settings, or else public]
+    /// The people who can watch the videos [default: private in a collection; as in the site's settings, or else private]
     #[arg(long, value_enum)]
     visibility: Option<VisibilityName>,
     /// Upload into this collection, whose audience can then watch the videos

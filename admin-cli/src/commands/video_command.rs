@@ -1,9 +1,7 @@
 //! `tritonctl video`.
 
-use std::path::PathBuf;
-
 use clap::{Subcommand, ValueEnum};
-use jiff::{SignedDuration, Timestamp};
+use jiff::Timestamp;
 use triton_api::{
     CollectionId, Page, ProblemType, VideoId,
     rest::{
@@ -11,8 +9,7 @@ use triton_api::{
         editing::SoundChoice,
         file_notice::kind,
         loan::Loan,
-        share::NewShareLink,
-        video::{Video, VideoPatch, VideoQuery, VideoSort, Visibility},
+        video::{Video, VideoQuery, VideoSort, Visibility},
     },
 };
 
@@ -25,16 +22,16 @@ use super::{
         cut_command::{self, CutCommand},
         file_commands::{self, FilesCommand, ReplaceCommand},
     },
+    link_flags::LinkFlags,
     poster_command::{self, PosterCommand},
     timeline_command,
     transcribe_command::{self, TranscribeCommand},
     upload_command::{self, UploadCommand},
-    video_edit_command::{self, EditCommand},
+    video_edit_command::{self, DOWNLOAD_STATES, EditCommand, download_patch},
 };
 use crate::{
     connection::Session,
     failure::Failure,
-    password_input,
     quantities::{self, bytes, clock, percent},
     table::{self, enum_name, fields},
 };
@@ -84,7 +81,7 @@ pub(crate) enum VideoCommand {
     Replace(ReplaceCommand),
     /// List the current and the former files of a video, and bring one back
     Files(FilesCommand),
-    /// Download the original files
+    /// Download videos
     Download(DownloadCommand),
     /// Show the views, the time watched, and where people leave or watch again
     Statistics {
@@ -126,13 +123,13 @@ pub(crate) enum VideoCommand {
     Transcribe(TranscribeCommand),
     /// Choose the picture that people see before they play a video
     Poster(PosterCommand),
-    /// Allow or forbid that viewers download the original file
+    /// Choose what viewers can download
     Downloads {
         /// The video
         #[arg(value_parser = quantities::id::<VideoId>)]
         id: VideoId,
-        /// With `off`, only you and administrators can download it
-        #[arg(value_parser = ["on", "off"])]
+        /// `on` gives viewers an MP4 file, and `original` also the uploaded file, with all that it contains
+        #[arg(value_parser = DOWNLOAD_STATES)]
         state: String,
     },
     /// Create a link with which people without an account can watch a video
@@ -140,18 +137,8 @@ pub(crate) enum VideoCommand {
         /// The video
         #[arg(value_parser = quantities::id::<VideoId>)]
         id: VideoId,
-        /// A name for the link, such as the person who gets it
-        #[arg(long)]
-        name: Option<String>,
-        /// Time until the link expires, such as 12h or 7d [default: never]
-        #[arg(long, value_name = "TIME", value_parser = quantities::duration)]
-        expires: Option<SignedDuration>,
-        /// File with a password for the link [default: no password]
-        #[arg(long, value_name = "FILE")]
-        password_file: Option<PathBuf>,
-        /// Let people download the original
-        #[arg(long)]
-        download: bool,
+        #[command(flatten)]
+        link: LinkFlags,
     },
     /// Take a video back from a collection to which it is lent
     EndLoan {
@@ -285,15 +272,12 @@ pub(crate) async fn run(session: &Session, command: VideoCommand) -> Result<(), 
         VideoCommand::Transcribe(command) => transcribe_command::run(session, command).await,
         VideoCommand::Poster(command) => poster_command::run(session, command).await,
         VideoCommand::Downloads { id, state } => {
-            let patch = VideoPatch { allow_download: Some(state == "on"), ..VideoPatch::default() };
-            let video = session.client.edit(id, &patch, None).await?.value;
+            let video = session.client.edit(id, &download_patch(&state), None).await?.value;
             session.output.show(&video, |video| render(session, video))
         }
-        VideoCommand::Share { id, name, expires, password_file, download } => {
-            let expires_at = expires.map(|time| Timestamp::now() + time);
-            let password = password_file.map(|file| password_input::read(Some(&file), "")).transpose()?;
-            let link = session.client.share(id, &NewShareLink { name, expires_at, password, download }).await?;
-            if download && session.client.video(id).await.is_ok_and(|video| !video.allow_download) {
+        VideoCommand::Share { id, link } => {
+            let link = session.client.share(id, &link.into_link()?).await?;
+            if link.download && session.client.video(id).await.is_ok_and(|video| !video.allow_download) {
                 let hint =
                     format!("Guests cannot download this video until you run `tritonctl video downloads {id} on`.");
                 session.output.note(&hint);
@@ -393,11 +377,12 @@ fn home(video: &Video) -> String {
     title.zip(video.collection).map_or_default(|(title, id)| format!("{title} ({id})"))
 }
 
-fn loan(Loan { collection, title, lent_by, available_from, allow_download }: &Loan) -> String {
+fn loan(Loan { collection, title, lent_by, available_from, allow_download, needs_launch }: &Loan) -> String {
     let lender = lent_by.as_ref().map_or_default(|name| format!(" by {name}"));
     let start = available_from.map_or_default(|time| format!(", from {}", quantities::utc(time)));
     let download = if *allow_download { ", with downloads" } else { "" };
-    format!("{title} ({collection}){lender}{start}{download}")
+    let launch = if *needs_launch { ", after a launch of its link" } else { "" };
+    format!("{title} ({collection}){lender}{start}{download}{launch}")
 }
 
 pub(crate) fn state(video: &Video) -> String {
@@ -452,7 +437,7 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         ("Handed in", hand_in(video)),
         ("Tags", video.tags.join(", ")),
         ("Comments", if video.allow_comments { "on".to_owned() } else { String::new() }),
-        ("Downloads", if video.allow_download { String::new() } else { "off".to_owned() }),
+        ("Downloads", download_state(video).to_owned()),
         ("Ready in", video.ready_in_minutes.map_or_default(|minutes| format!("about {minutes} min"))),
         ("Notices", notices.map(|notice| notice.message.as_str()).collect::<Vec<_>>().join(" ")),
         ("Owner", video.owner.clone().unwrap_or_default()),
@@ -461,6 +446,14 @@ pub(crate) fn render(session: &Session, video: &Video) -> String {
         ("DASH", playback(|playback| &playback.dash)),
         ("HLS", playback(|playback| &playback.hls)),
     ])
+}
+
+fn download_state(video: &Video) -> &'static str {
+    match (video.allow_download, video.offer_original) {
+        (false, _) => "off",
+        (true, false) => "",
+        (true, true) => "with the original",
+    }
 }
 
 fn best_quality(video: &Video) -> String {

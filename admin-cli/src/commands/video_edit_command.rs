@@ -20,6 +20,8 @@ use crate::{
     quantities::{self, counted},
 };
 
+pub(super) const DOWNLOAD_STATES: [&str; 3] = ["on", "off", "original"];
+
 #[derive(Debug, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub(crate) struct EditCommand {
@@ -67,6 +69,9 @@ pub(crate) struct EditCommand {
     /// End the access of their audience, their loans and their links at this time, or `none`. A day alone means its end
     #[arg(long, value_name = "TIME", value_parser = |text: &str| or_none(text, quantities::end_time))]
     available_until: Option<NewTime>,
+    /// `on` lets viewers download an MP4 file, and `original` also the uploaded file, with all that it contains
+    #[arg(long, value_parser = DOWNLOAD_STATES, value_name = "STATE")]
+    downloads: Option<String>,
     /// With `on`, all audiences of the videos can write comments, each in its own discussion
     #[arg(long, value_parser = ["on", "off"], value_name = "STATE")]
     comments: Option<String>,
@@ -84,6 +89,15 @@ pub(crate) struct NewTime(pub(super) Option<Timestamp>);
 
 pub(super) fn or_none(text: &str, parse: fn(&str) -> Result<Timestamp, String>) -> Result<NewTime, String> {
     (text != "none").then(|| parse(text)).transpose().map(NewTime)
+}
+
+/// The change for one of [`DOWNLOAD_STATES`].
+pub(super) fn download_patch(state: &str) -> VideoPatch {
+    VideoPatch {
+        allow_download: Some(state != "off"),
+        offer_original: Some(state == "original"),
+        ..VideoPatch::default()
+    }
 }
 
 impl EditCommand {
@@ -104,7 +118,7 @@ impl EditCommand {
             available_until: self.available_until.map(|time| time.0),
             allow_comments: self.comments.as_ref().map(|state| state == "on"),
             released: (self.release || self.withhold).then_some(self.release),
-            ..VideoPatch::default()
+            ..self.downloads.as_deref().map_or_default(download_patch)
         }
     }
 }

@@ -45,6 +45,8 @@ pub(crate) fn video(title: &str, state: VideoState) -> Video {
         }],
         playback: None,
         download: None,
+        download_choices: Vec::new(),
+        offer_original: false,
         allow_download: true,
         slide_count: None,
         slides_hidden: false,

@@ -53,6 +53,8 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
             live_captions: live_captions(record, prefix),
         }),
         download: record.check_has_original().is_ok().then(|| format!("{prefix}{}", download_path(record))),
+        download_choices: Vec::new(),
+        offer_original: record.offers_original(),
         allow_download: !record.downloads_off,
         allow_comments: record.allow_comments,
         public_comments: record.public_comments,

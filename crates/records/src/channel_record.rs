@@ -67,6 +67,9 @@ pub struct ChannelRecord {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub picture: Option<String>,
     pub created_at: Timestamp,
+    /// True if its owner has decided if it shows the videos and collections from before its creation.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_reviewed: bool,
     /// Fields of newer versions.
     #[serde(flatten)]
     pub rest: UnknownFields,
@@ -84,6 +87,7 @@ impl ChannelRecord {
             about: String::new(),
             picture: None,
             created_at: now,
+            is_reviewed: false,
             rest: UnknownFields::new(),
         }
     }

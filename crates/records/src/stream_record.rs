@@ -54,8 +54,8 @@ pub struct StreamRecord {
     /// The current or last broadcast. The video may have been deleted since.
     #[serde(default)]
     pub video: Option<VideoId>,
-    /// True if the owner, the audience or the collection has changed since `video` began. A returning sender then begins a new
-    /// video.
+    /// True if the owner, the audience or the collection has changed since `video` began, and that video has not followed. A
+    /// returning sender then begins a new video.
     #[serde(default)]
     pub has_changed: bool,
     /// The last time at which a sender was stopped, or tried to return after that. A new key clears it.
@@ -163,6 +163,7 @@ impl StreamRecord {
         video.title.clone_from(&self.title);
         video.access.clone_from(&self.access);
         video.in_channel = self.in_channel;
+        video.is_audience_chosen = self.access.owner.is_none();
         (video.visibility, video.collection) = (self.visibility, self.collection);
     }
 

@@ -8,7 +8,7 @@ use std::{
 use tempfile::TempDir;
 use triton_api::{
     NodeUrl, VideoId,
-    rest::video::{Video, VideoQuery, VideoState},
+    rest::video::{Video, VideoQuery, VideoState, Visibility},
 };
 use triton_client::{NodeClient, WebClient};
 
@@ -83,7 +83,7 @@ impl Site {
     pub async fn upload(&self, file: &Path) -> Video {
         let name = file.file_name().unwrap().to_string_lossy().into_owned();
         let part = reqwest::multipart::Part::bytes(std::fs::read(file).unwrap()).file_name(name);
-        self.client().upload(None, None, part).await.unwrap()
+        self.client().upload(None, Some(Visibility::Public), part).await.unwrap()
     }
 
     /// Waits until a video is ready.

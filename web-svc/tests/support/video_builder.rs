@@ -53,6 +53,12 @@ impl<'a> VideoBuilder<'a> {
         self
     }
 
+    /// Makes it a video that a release before 0.7.0 has published by default.
+    pub(crate) fn unchosen(mut self) -> Self {
+        self.fields.push(("is_audience_chosen", false.into()));
+        self
+    }
+
     /// Makes it a private video whose home is this collection.
     pub(crate) fn within(self, collection: &str) -> Self {
         self.visibility("private").with("collection", collection)

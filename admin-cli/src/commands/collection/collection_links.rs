@@ -1,7 +1,5 @@
 //! The commands for the guest links and hand-in links of a collection.
 
-use std::path::PathBuf;
-
 use clap::{Args, Subcommand};
 use jiff::{SignedDuration, Timestamp};
 use serde::Serialize;
@@ -9,15 +7,15 @@ use triton_api::{
     LinkId,
     rest::{
         hand_in::{HandInLink, HandInLinkPatch, MissingHandIns, MissingQuery, NewHandInLink},
-        share::{NewShareLink, ShareLink},
+        share::ShareLink,
     },
 };
 
 use super::Chosen;
 use crate::{
+    commands::link_flags::LinkFlags,
     connection::Session,
     failure::Failure,
-    password_input,
     quantities::{self, bytes},
     table,
 };
@@ -28,18 +26,8 @@ pub(crate) enum LinkCommand {
     Share {
         #[command(flatten)]
         collection: Chosen,
-        /// A name for the link, such as the person who gets it
-        #[arg(long)]
-        name: Option<String>,
-        /// Time until the link expires, such as 12h or 7d [default: never]
-        #[arg(long, value_name = "TIME", value_parser = quantities::duration)]
-        expires: Option<SignedDuration>,
-        /// File with a password for the link [default: no password]
-        #[arg(long, value_name = "FILE")]
-        password_file: Option<PathBuf>,
-        /// Let people download the originals
-        #[arg(long)]
-        download: bool,
+        #[command(flatten)]
+        link: LinkFlags,
     },
     /// Create a link through which people upload into the collection, with or without an account
     HandIn {
@@ -54,7 +42,10 @@ pub(crate) enum LinkCommand {
         /// The maximum size of all files, such as 500M or 50G [default: 20 GB]
         #[arg(long, value_name = "SIZE", value_parser = quota)]
         quota: Option<u64>,
-        /// Turn downloads off for the videos that arrive. Files from phones often say where they were recorded
+        /// Let the audience download the videos that arrive, once they are shown to it
+        #[arg(long, conflicts_with = "no_download")]
+        download: bool,
+        /// Let only the collection's owner and editors download them. This is the default
         #[arg(long)]
         no_download: bool,
         /// Show the link in the collection, to everybody who is signed in and can watch it
@@ -149,19 +140,17 @@ struct Assignments {
 
 pub(super) async fn run(session: &Session, command: LinkCommand) -> Result<(), Failure> {
     let client = &session.client;
-    let end = |expires: Option<SignedDuration>| expires.map(|time| Timestamp::now() + time);
     match command {
-        LinkCommand::Share { collection, name, expires, password_file, download } => {
-            let password = password_file.map(|file| password_input::read(Some(&file), "")).transpose()?;
-            let new = NewShareLink { name, expires_at: end(expires), password, download };
+        LinkCommand::Share { collection, link } => {
+            let new = link.into_link()?;
             session.output.show(&client.share_collection(collection.id, &new).await?, |link| link.url.clone())
         }
-        LinkCommand::HandIn { collection, name, expires, quota, no_download, listed, instructions } => {
+        LinkCommand::HandIn { collection, name, expires, quota, download, no_download, listed, instructions } => {
             let new = NewHandInLink {
                 name,
-                expires_at: end(expires),
+                expires_at: expires.map(|time| Timestamp::now() + time),
                 quota_bytes: quota,
-                allow_download: no_download.then_some(false),
+                allow_download: (download || no_download).then_some(download),
                 listed,
                 instructions,
             };

@@ -153,7 +153,7 @@ pub(crate) enum CollectionCommand {
     },
     #[command(flatten)]
     Link(LinkCommand),
-    /// Download the originals as a ZIP file
+    /// Download the videos as a ZIP file
     Download {
         #[command(flatten)]
         collection: Chosen,
@@ -327,7 +327,7 @@ pub(crate) async fn run(session: &Session, command: CollectionCommand) -> Result
         CollectionCommand::Order { selection, before } => order(session, selection, before).await,
         CollectionCommand::Link(command) => collection_links::run(session, command).await,
         CollectionCommand::Download { collection, target } => {
-            target.save(session, client.download_collection(collection.id).await?).await
+            target.save(session, client.download_collection(collection.id, target.quality).await?).await
         }
     }
 }

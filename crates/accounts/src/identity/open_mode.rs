@@ -12,6 +12,7 @@ use std::{
 
 use axum::extract::ConnectInfo;
 use http::{HeaderMap, Version, header, request::Parts};
+use triton_http::{request::client_address::is_proxied, server::PeerIsOperator};
 
 use super::socket_user::socket_user;
 
@@ -20,10 +21,9 @@ const ROOT: u32 = 0;
 /// Returns true if a program of root, or of the person who has started the service, sent the request to `ours` without
 /// a proxy.
 pub(crate) async fn is_from_operator(parts: &Parts, ours: SocketAddr) -> bool {
-    match parts.extensions.get::<ConnectInfo<SocketAddr>>() {
-        Some(&ConnectInfo(peer)) if is_from_this_machine(parts) => is_operators_socket(peer, ours).await,
-        _ => false,
-    }
+    let Some(&ConnectInfo(peer)) = parts.extensions.get::<ConnectInfo<SocketAddr>>() else { return false };
+    let Some(PeerIsOperator(known)) = parts.extensions.get::<PeerIsOperator>() else { return false };
+    is_from_this_machine(parts) && *known.get_or_init(|| is_operators_socket(peer, ours)).await
 }
 
 async fn is_operators_socket(peer: SocketAddr, ours: SocketAddr) -> bool {
@@ -53,11 +53,6 @@ fn is_from_this_machine(parts: &Parts) -> bool {
         && parts.version != Version::HTTP_10
 }
 
-/// Returns true if a request has one of the headers that proxies add.
-pub fn is_proxied(headers: &HeaderMap) -> bool {
-    headers.keys().any(is_added_by_proxies)
-}
-
 fn is_addressed_to_loopback(headers: &HeaderMap) -> bool {
     let mut hosts = headers.get_all(header::HOST).iter();
     let (Some(host), None) = (hosts.next().and_then(|host| host.to_str().ok()), hosts.next()) else { return false };
@@ -71,13 +66,6 @@ pub(crate) fn is_loopback(host: &str) -> bool {
         None => host.split_once(':').map_or(host, |(name, _)| name),
     };
     name.eq_ignore_ascii_case("localhost") || name.parse().is_ok_and(|address: IpAddr| address.is_loopback())
-}
-
-fn is_added_by_proxies(name: &http::HeaderName) -> bool {
-    *name == header::FORWARDED
-        || *name == header::VIA
-        || name.as_str() == "x-real-ip"
-        || name.as_str().starts_with("x-forwarded-")
 }
 
 #[cfg(test)]

@@ -6,4 +6,5 @@ mod named_records;
 pub(crate) mod names;
 mod removal;
 pub(crate) mod spreadsheets;
+mod unchosen_audiences;
 pub(crate) mod users;

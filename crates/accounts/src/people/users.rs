@@ -20,6 +20,7 @@ use triton_records::{PositionRecord, RecordKey};
 use super::{
     end_access::{end_credentials, end_sessions, with_end_of_credentials, with_end_of_sessions},
     names::{checked_groups, checked_visible_name, cleaned_name, former_name_key, is_reserved, name_key},
+    unchosen_audiences,
 };
 use crate::{
     Accounts, mail, passwords,
@@ -118,6 +119,9 @@ pub(crate) async fn create_with(
         needs_claim: identity.is_some_and(|identity| identity.needs_claim),
         ..UserRecord::new(name, display_name, new.role, checked_groups(&new.groups)?, accounts.now())
     };
+    if is_first {
+        unchosen_audiences::close(accounts).await?;
+    }
     let created = invitation_routes::with_one_use(accounts, invitation, |groups| async {
         let user =
             UserRecord { groups: checked_groups(&groups.unwrap_or_else(|| user.groups.clone()))?, ..user.clone() };

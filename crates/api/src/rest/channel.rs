@@ -77,6 +77,9 @@ pub struct Channel {
     /// The person whose channel it is. Only this person and administrators get it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub owner_id: Option<UserId>,
+    /// True if it shows videos from before its creation, and its owner has not answered `earlier_work`. Only the owner gets it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_review: bool,
     /// The announced broadcasts that the caller could watch. Absent in lists of channels.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub upcoming: Vec<UpcomingStream>,
@@ -98,6 +101,10 @@ pub struct ChannelDetails {
     #[serde(default)]
     #[schema(max_length = 10_000)]
     pub about: String,
+    /// True shows the videos and collections from before the channel's creation in it, and false takes them out. For a new
+    /// channel, the default is false.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earlier_work: Option<bool>,
 }
 
 /// Parameters of the list of channels.

@@ -135,7 +135,7 @@ pub struct FileForm {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct DownloadQuery {
-    /// If true, the people who manage the video get what viewers get.
+    /// If true, the people who manage the video get the same default as viewers.
     #[serde(default)]
     pub cut: bool,
 }

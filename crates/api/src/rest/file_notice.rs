@@ -5,7 +5,7 @@ use utoipa::ToSchema;
 
 /// The kinds of notices. They are texts, so that later versions can add more.
 pub mod kind {
-    /// The file says where it was recorded. Everybody who downloads it can read that.
+    /// The original says where it was recorded.
     pub const LOCATION: &str = "location";
     /// The file has subtitles that consist of pictures, as on DVDs. They are not shown.
     pub const PICTURE_SUBTITLES: &str = "picture-subtitles";
@@ -53,6 +53,8 @@ pub mod kind {
     pub const MISSED_FILE: &str = "missed-file";
     /// A limit or a fault has ended the broadcast.
     pub const STOPPED: &str = "stopped";
+    /// A guest link has a password, but everybody can watch without that link.
+    pub const PASSWORD_BYPASSED: &str = "password-bypassed";
 }
 
 /// A fact about the uploaded file that its owner should know, such as a part that viewers do not get.
@@ -61,7 +63,8 @@ pub struct FileNotice {
     /// `location`, `picture-subtitles`, `unreadable-subtitles`, `broadcast-captions`, `spherical`, `recovered`, `waiting`,
     /// `failed-edit`, `missed-file`, `stopped`, `video-track-left-out`, `audio-track-left-out`, `high-frame-rate`, `sound-raised`,
     /// `sound-centred`, `sound-track-changed`, `sound-as-recorded`, `sound-pending`, `sound-partly-quiet`,
-    /// `sound-partly-one-sided`, `sound-drowned`, `channels-left-out` or `interlaced`. Later versions may add more.
+    /// `sound-partly-one-sided`, `sound-drowned`, `channels-left-out`, `interlaced` or `password-bypassed`. Later versions may
+    /// add more.
     #[schema(example = "location")]
     pub kind: String,
     /// The fact and the next step, in English.

@@ -76,7 +76,7 @@ pub struct NewHandInLink {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(minimum = 1)]
     pub quota_bytes: Option<u64>,
-    /// False if its videos begin with downloads off. Files from phones often contain a location. The default is true.
+    /// True if its videos begin with downloads on. The default is false.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_download: Option<bool>,
     /// True shows the link in the collection, to everybody who is signed in and can watch it. The default is false.

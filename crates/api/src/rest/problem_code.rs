@@ -66,6 +66,11 @@ codes! {
         PUT videos/{id}/descriptions/{language}, GET videos/{id}/uncut/{file}";
     /// The link works again when the pending edit of its video is ready.
     VideoBeingEdited = "video-being-edited" in "POST links/{token}";
+    /// Everybody can watch without a link, so its password would protect nothing.
+    OpenToAll = "open-to-all" in "POST videos/{id}/links, POST collections/{id}/links, POST streams/{id}/links";
+    /// The video has waited for viewers, and is being encoded now.
+    BeingEncoded = "being-encoded" in "GET videos/{id}/download, GET videos/{id}/podcast/{file}, GET download, \
+        GET collections/{id}/download";
     /// The collection has its maximum number of videos.
     CollectionFull = "collection-full" in "POST videos, POST uploads, POST broadcasts, PATCH videos, \
         PATCH videos/{id}, POST collections/{id}/videos, POST collections/{id}/copy, POST lti/session/picks";

@@ -34,7 +34,7 @@ pub struct ShareLink {
     pub url: String,
     /// True if the link needs a password.
     pub has_password: bool,
-    /// True if the original file can be downloaded with the link.
+    /// True if the video can be downloaded with the link.
     pub download: bool,
     /// The time at which the link expires. Null if it never does.
     #[schema(required)]
@@ -54,11 +54,11 @@ pub struct NewShareLink {
     /// The time at which the link expires. Null for never.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expires_at: Option<Timestamp>,
-    /// A password. Null for none.
+    /// A password. Null for none. It is refused if everybody can watch without the link.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(format = Password, max_length = 1024)]
     pub password: Option<String>,
-    /// True if the original file can be downloaded with the link.
+    /// True if the video can be downloaded with the link.
     #[serde(default)]
     pub download: bool,
 }

@@ -51,7 +51,7 @@ pub struct Site {
     /// The address of an imprint or a privacy notice, if there is one.
     #[schema(required, example = "https://example.org/imprint")]
     pub legal_url: Option<String>,
-    /// The audience of new uploads that name none. If it is null, they are public.
+    /// The audience of a new upload that names none. Null stands for `private`.
     #[serde(default, deserialize_with = "super::open_enum::optional")]
     #[schema(required)]
     pub default_visibility: Option<Visibility>,
@@ -142,7 +142,7 @@ pub struct SitePatch {
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
     #[schema(value_type = Option<String>, max_length = 2000, pattern = "^[Hh][Tt][Tt][Pp][Ss]?://")]
     pub legal_url: Option<Option<String>>,
-    /// The audience of new uploads that name none.
+    /// The audience of a new upload that names none. Null stands for `private`. Existing videos keep theirs.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
     #[schema(value_type = Option<Visibility>)]
     pub default_visibility: Option<Option<Visibility>>,

@@ -20,7 +20,7 @@ use triton_api::{
         mail::Reminded,
         share::{NewShareLink, ShareLink},
         table_import::{self, ImportedRow, TableImport},
-        video::{self, Video},
+        video::{self, DownloadQuality, Video},
         viewing::{self, WatchedVideo},
     },
 };
@@ -207,25 +207,35 @@ impl WebClient {
         self.call(Method::POST, &format!("{}?removed=true", library::route::FIND_FILE), Some(file)).await
     }
 
-    /// Downloads the original of a video.
-    pub async fn download_video(&self, id: VideoId) -> Result<Download, ClientError> {
-        self.download(&video::route::DOWNLOAD.replace("{id}", &id.to_string())).await
+    /// Downloads a video. With `cut`, the default quality is that of viewers.
+    pub async fn download_video(
+        &self,
+        id: VideoId,
+        quality: Option<DownloadQuality>,
+        cut: bool,
+    ) -> Result<Download, ClientError> {
+        let path = video::route::DOWNLOAD.replace("{id}", &id.to_string());
+        self.download(&format!("{path}?cut={cut}{}", quality_parameter("&", quality))).await
     }
 
-    /// Downloads a video as its viewers get it: with its cuts, if it has any.
-    pub async fn download_cut_video(&self, id: VideoId) -> Result<Download, ClientError> {
-        self.download(&format!("{}?cut=true", video::route::DOWNLOAD.replace("{id}", &id.to_string()))).await
-    }
-
-    /// Downloads several originals as a ZIP file.
-    pub async fn download_videos(&self, ids: &[VideoId]) -> Result<Download, ClientError> {
+    /// Downloads several videos as a ZIP file.
+    pub async fn download_videos(
+        &self,
+        ids: &[VideoId],
+        quality: Option<DownloadQuality>,
+    ) -> Result<Download, ClientError> {
         let ids: Vec<String> = ids.iter().map(VideoId::to_string).collect();
-        self.download(&format!("{}?ids={}", library::route::DOWNLOAD, ids.join(","))).await
+        self.download(&format!("{}?ids={}{}", library::route::DOWNLOAD, ids.join(","), quality_parameter("&", quality)))
+            .await
     }
 
-    /// Downloads the originals of a collection as a ZIP file.
-    pub async fn download_collection(&self, id: CollectionId) -> Result<Download, ClientError> {
-        self.download(&path(route::DOWNLOAD, id)).await
+    /// Downloads the videos of a collection as a ZIP file.
+    pub async fn download_collection(
+        &self,
+        id: CollectionId,
+        quality: Option<DownloadQuality>,
+    ) -> Result<Download, ClientError> {
+        self.download(&format!("{}{}", path(route::DOWNLOAD, id), quality_parameter("?", quality))).await
     }
 
     pub(crate) async fn download(&self, path: &str) -> Result<Download, ClientError> {
@@ -234,6 +244,10 @@ impl WebClient {
         let response = sent.await.map_err(|_| ClientError::Timeout { url: url.clone() })??;
         Ok(Download { url, response })
     }
+}
+
+fn quality_parameter(separator: &str, quality: Option<DownloadQuality>) -> String {
+    quality.map_or_default(|quality| format!("{separator}quality={quality}"))
 }
 
 /// A file that is arriving. Only the time without data is limited.

@@ -31,6 +31,7 @@ use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use tokio::{
     io::{AsyncRead, AsyncWrite},
     net::TcpStream,
+    sync::OnceCell,
     time,
 };
 use tower::ServiceExt as _;
@@ -73,9 +74,15 @@ const HEADERS_BYTES_MAX: u32 = 128 * 1024;
 
 type Broken = Box<dyn Error + Send + Sync>;
 
+/// An extension that all requests of a connection share. It remembers if the peer runs the service, because asking the
+/// kernel is slow.
+#[derive(Debug, Clone, Default)]
+pub struct PeerIsOperator(pub Arc<OnceCell<bool>>);
+
 pub(super) struct Connection {
     pub(super) service: Arc<Service>,
     pub(super) peer: SocketAddr,
+    pub(super) is_operator: PeerIsOperator,
     pub(super) usage: Arc<Usage>,
     /// `None` beyond the limits. Such a connection gets only refusals and health checks, and then closes.
     pub(super) admitted: Option<Admitted>,
@@ -212,7 +219,7 @@ impl Connection {
         request: Request<Incoming>,
         encrypted: Option<Encrypted>,
     ) -> impl Future<Output = Result<Response, Infallible>> + Send + use<> {
-        let Self { service, peer, usage, admitted } = self;
+        let Self { service, peer, is_operator, usage, admitted } = self;
         let mut running = usage.begin_request();
         let answer = match service.answering(request.uri().path()) {
             _ if admitted.is_none() && !is_for_monitoring(request.uri().path()) => Ok(self.refuse(&request)),
@@ -229,6 +236,7 @@ impl Connection {
             None => Err(Routes::AfterStart(Arc::clone(service))),
         };
         let has_few_left = answer.is_err() && service.connections.has_few_left(usage.client);
+        let is_operator = is_operator.clone();
         let (answer, peer) = (answer.map_err(|routes| (routes, service.client(*peer, request.headers()))), *peer);
         async move {
             let (router, client) = match answer {
@@ -250,6 +258,7 @@ impl Connection {
             };
             let mut request = request.map(Body::new);
             request.extensions_mut().insert(ConnectInfo(peer));
+            request.extensions_mut().insert(is_operator);
             request.extensions_mut().insert(client);
             if let Some(encrypted) = encrypted {
                 request.extensions_mut().insert(encrypted);

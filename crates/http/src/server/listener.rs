@@ -132,7 +132,8 @@ pub async fn serve(
                     let usage = Usage::new(limited_client(peer, service.proxies.as_ref()), &stop);
                     let admitted = service.connections.try_admit(&usage);
                     let may_wait = admitted.is_none() && surplus.add(&usage, &service.connections);
-                    let connection = Connection { service: Arc::clone(&service), peer, usage, admitted };
+                    let is_operator = super::PeerIsOperator::default();
+                    let connection = Connection { service: Arc::clone(&service), peer, is_operator, usage, admitted };
                     connections.spawn(connection.serve(stream, may_wait));
                 }
                 Err(error) => {

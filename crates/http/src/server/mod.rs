@@ -10,3 +10,5 @@ pub mod open_connections;
 pub mod service;
 pub mod shutdown;
 pub mod tls;
+
+pub use connection::PeerIsOperator;

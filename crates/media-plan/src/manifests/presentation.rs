@@ -199,6 +199,13 @@ impl Presentation {
         &self.audio
     }
 
+    /// Keeps the audio, and only the video rendition with this name.
+    #[must_use]
+    pub fn with_only_video(mut self, name: Option<&str>) -> Self {
+        self.video.retain(|rendition| Some(rendition.track.name.as_str()) == name);
+        self
+    }
+
     /// The tracks of the download: the best rendition of the ladder, and all audio.
     pub fn download_tracks(&self) -> Vec<&Track> {
         self.video
@@ -212,7 +219,11 @@ impl Presentation {
     /// For each segment of the best rendition, the number of the audio segment that begins with it. Empty if both have the same
     /// numbers.
     pub fn places_of_long_segments(&self) -> Vec<u32> {
-        let [video, audio, ..] = self.download_tracks()[..] else { return Vec::new() };
+        let (Some(VideoRendition { track: video, .. }), Some(AudioRendition { track: audio, .. })) =
+            (self.video.first(), self.audio.first())
+        else {
+            return Vec::new();
+        };
         // The audio may end with one further segment.
         if audio.segments.len() <= video.segments.len() + 1 {
             return Vec::new();

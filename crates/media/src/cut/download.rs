@@ -1,4 +1,4 @@
-//! Describes a cut video as one MP4 file. Only its index is stored: the media are those of the segments. Pure.
+//! Describes renditions as one MP4 file. Only its index is new: the media are those of the segments. Pure.
 
 use bytes::Bytes;
 use mp4_atom::{
@@ -109,7 +109,8 @@ impl Index {
     fn movie(&self, presentation: &Presentation, media_start: u64) -> Moov {
         let numbered = (1..).zip(&self.tracks);
         let mut trak: Vec<Trak> = numbered.filter_map(|(track_id, track)| track.trak(track_id, media_start)).collect();
-        for (position, (trak, audio)) in trak.iter_mut().skip(1).zip(presentation.audio()).enumerate() {
+        let video_tracks = usize::from(presentation.is_playable());
+        for (position, (trak, audio)) in trak.iter_mut().skip(video_tracks).zip(presentation.audio()).enumerate() {
             // Players would mix audio tracks that are not alternatives of each other.
             (trak.tkhd.alternate_group, trak.tkhd.enabled) = (1, position == 0);
             let is_code = |code: &&String| code.len() == 3 && code.bytes().all(|byte| byte.is_ascii_lowercase());

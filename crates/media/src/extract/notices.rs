@@ -40,15 +40,13 @@ pub enum Notice {
 impl From<Notice> for FileNotice {
     fn from(notice: Notice) -> Self {
         let (kind, message) = match notice {
-            Notice::Location => (
-                kind::LOCATION,
-                "The file says where it was recorded. Everybody who downloads it can read that. Turn downloads off to \
-                 keep the place private.",
-            ),
+            Notice::Location => {
+                (kind::LOCATION, "The original says where it was recorded. Viewers get it only if you offer it.")
+            }
             Notice::SensorTrack => (
                 kind::LOCATION,
-                "The file contains the camera's sensor data, which may say where it was recorded. Everybody who \
-                 downloads it can read that. Turn downloads off to keep the place private.",
+                "The original has the camera's sensor data, which may say where it was recorded. Viewers get it only if \
+                 you offer it.",
             ),
             Notice::PictureSubtitles => (
                 kind::PICTURE_SUBTITLES,

@@ -4,6 +4,7 @@
 //! The journal does not serve reads: every query uses the local [`crate::store::Store`], to which each journal applies
 //! the changes in the order of their revisions.
 
+mod bulk_edit;
 mod change;
 mod decide;
 mod disk_reserve;
@@ -17,6 +18,7 @@ use futures_util::future::BoxFuture;
 use thiserror::Error;
 use triton_records::RecordKey;
 
+pub use bulk_edit::edit_videos;
 pub use change::{CHANGE_BYTES_MAX, CHANGE_OPS_MAX, Change, Effect, Expect, Operation, Revision};
 pub use decide::decide;
 pub use disk_reserve::DiskReserve;

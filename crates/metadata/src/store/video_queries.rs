@@ -68,6 +68,8 @@ pub struct VideoListing {
     pub state: Option<VideoState>,
     /// Only videos with this visibility.
     pub visibility: Option<Visibility>,
+    /// Only videos with another visibility than this one.
+    pub other_visibility_than: Option<Visibility>,
     /// Only videos whose captions need work.
     pub captions: Option<CaptionFilter>,
     /// Only these few videos.
@@ -135,6 +137,9 @@ impl VideoListing {
         }
         if let Some(visibility) = self.visibility {
             query.push(" AND +v.visibility = ").push_bind(enum_name(&visibility));
+        }
+        if let Some(visibility) = self.other_visibility_than {
+            query.push(" AND +v.visibility <> ").push_bind(enum_name(&visibility));
         }
         if let Some(filter) = self.captions {
             // Without captions, the minimum is null.

@@ -46,6 +46,12 @@ pub struct VideoRecord {
     /// True if only the people who manage it may download it. Older versions would drop a field of `access`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub downloads_off: bool,
+    /// The original that viewers may download, too.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub offered_file: Option<VideoId>,
+    /// True if it has no owner, and somebody has chosen its audience. Releases before 0.7.0 published uploads by themselves.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_audience_chosen: bool,
     /// True if all its discussions are on.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_comments: bool,
@@ -173,7 +179,7 @@ pub struct LinkRecord {
     /// The hash of the password, if it needs one.
     #[serde(default)]
     pub password_hash: Option<String>,
-    /// True if the original can be downloaded with it.
+    /// True if the video can be downloaded with it.
     #[serde(default)]
     pub download: bool,
     /// The time at which it expires.
@@ -321,6 +327,8 @@ impl VideoRecord {
             replaces: None,
             access: VideoAccess { owner, ..VideoAccess::default() },
             downloads_off: false,
+            offered_file: None,
+            is_audience_chosen: owner.is_none(),
             allow_comments: false,
             public_comments: false,
             links: Vec::new(),
@@ -341,6 +349,11 @@ impl VideoRecord {
             receiving_process: None,
             rest: UnknownFields::new(),
         }
+    }
+
+    /// Returns true if somebody has offered its present original to viewers.
+    pub fn offers_original(&self) -> bool {
+        self.offered_file == Some(self.file_id())
     }
 
     /// The time until which only the people in charge of it may watch it, whatever its audience and its links are.

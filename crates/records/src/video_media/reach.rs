@@ -17,7 +17,7 @@ use crate::{
     },
 };
 
-/// The file that viewers download.
+/// The best file that has no part which the cuts have removed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Download {
     Original,

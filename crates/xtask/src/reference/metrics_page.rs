@@ -13,7 +13,7 @@ Every process serves its own metrics at `/metrics`. A web service with an embedd
 [Monitoring](../run/monitoring.md) explains how to collect them, who may read them, and which ones to watch.
 
 Most series appear when their first event happens, so treat a missing counter as 0. The buckets of all histograms reach
-from 1 ms to 30 minutes. Names and labels [stay the same](../run/upgrading.md#two-promises) in later releases.
+from 1 ms to 30 minutes. Names and labels [change only with a step in the changelog](../run/upgrading.md#two-promises).
 ";
 
 pub(super) fn text() -> Result<String, fmt::Error> {

@@ -11,6 +11,10 @@ use unicode_normalization::{UnicodeNormalization as _, char::is_combining_mark};
 pub const NAME_BYTES_MAX: usize = 230;
 /// The longest extension that is kept when a name is shortened, in bytes.
 const EXTENSION_BYTES_MAX: usize = 16;
+/// The maximum length of a name that is made from a title, without its number and extension, in bytes.
+const STEM_BYTES_MAX: usize = 200;
+/// Windows reserves these names, with any extension.
+const DEVICES: [&str; 4] = ["con", "prn", "aux", "nul"];
 
 /// All characters that RFC 8187 forbids in `filename*`, and a few more.
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
@@ -63,4 +67,15 @@ fn without_escapes(name: String) -> String {
         return name;
     }
     name.char_indices().map(|(at, c)| if c == '%' && is_escape(at) { '_' } else { c }).collect()
+}
+
+/// A title as a name that all common file systems allow.
+pub(crate) fn plain_name(title: &str) -> String {
+    let name = title.replace(|letter: char| letter.is_control() || r#"<>:"/\|?*"#.contains(letter), "_");
+    let name = name.get(..name.floor_char_boundary(STEM_BYTES_MAX)).unwrap_or_default().trim_matches(['.', ' ']);
+    if name.is_empty() || DEVICES.contains(&name.to_lowercase().as_str()) {
+        format!("_{name}")
+    } else {
+        name.to_owned()
+    }
 }

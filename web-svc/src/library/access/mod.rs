@@ -23,12 +23,11 @@ use triton_http::ApiError;
 use triton_metadata::store::{StoreError, Stored, wait_for_change};
 use triton_records::{RecordKey, VideoCollections, VideoRecord};
 
-use self::playable::GrantInPath;
 pub(crate) use self::{
     audience_view::audience,
     collection_access::{AuthorizedCollection, find_collection, no_collection, require_on_collection},
-    download::{Downloader, collection_address},
-    playable::{Freshness, Playable, with_grants_in_paths},
+    download::{Downloader, collection_address, download_right},
+    playable::{Freshness, GrantInPath, Playable, with_grants_in_paths},
     video_view::{link_maker, media_prefix, tagged, view, view_through, view_with_link},
     watching::Watching,
 };
@@ -205,7 +204,7 @@ impl<P: Permission> Authorized<P> {
         let video = video.ok_or_else(|| not_found(id))?;
         let collections = app.store.collections_of(&video.value).await?;
         let (is_permitted, refusal) = if P::IS_DOWNLOAD {
-            let is_permitted = download::is_permitted(app, grant, &caller, &video.value, &collections).await?;
+            let is_permitted = download_right(app, grant, &caller, &video.value, &collections).await?.is_some();
             let detail = "The owner has turned off downloads of this video. You can still watch it.";
             let detail =
                 if video.value.downloads_off { detail } else { "You can watch this video, but not download it." };

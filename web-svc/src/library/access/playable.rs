@@ -7,9 +7,12 @@ use axum::{
 use http::{Uri, request::Parts, uri::PathAndQuery};
 use jiff::Timestamp;
 use tower::{Layer as _, util::MapRequestLayer};
-use triton_accounts::grant::{self, Grant, Reason};
+use triton_accounts::{
+    Identity,
+    grant::{self, Grant, Reason},
+};
 use triton_api::{BlobKey, Generation, VideoId};
-use triton_http::ApiError;
+use triton_http::{ApiError, site::is_from_other_site};
 use triton_metadata::store::{MediaAudience, MediaState, Publication};
 use triton_records::{BlobSet, BroadcastRecord, RecordKey};
 
@@ -134,13 +137,35 @@ impl<S: AsRef<Library> + Sync> FromRequestParts<S> for Playable {
     type Rejection = ApiError;
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
+        let app = state.as_ref();
         let id = path_id(parts).await?;
-        Self::of(state.as_ref(), id, parts.extensions.get().cloned()).await
+        let grant = parts.extensions.get::<GrantInPath>().cloned();
+        let has_grant = grant.is_some();
+        let playable = Self::of(app, id, grant).await;
+        if playable.is_err()
+            && !has_grant
+            && let Some(grant) = Box::pin(local_grant(app, id, parts)).await?
+        {
+            return Self::of(app, id, Some(grant)).await;
+        }
+        playable
     }
 }
 
+/// Without accounts, the person who has started the server plays every video at its plain address.
+async fn local_grant(app: &Library, id: VideoId, parts: &Parts) -> Result<Option<GrantInPath>, ApiError> {
+    if is_from_other_site(&parts.headers)
+        || !matches!(app.accounts.visitor(parts).await, Identity::Operator { is_signed: false })
+    {
+        return Ok(None);
+    }
+    let Some(video) = app.store.video(id).await? else { return Ok(None) };
+    let reason = Reason::Epoch(video.value.access.epoch);
+    Ok(Some(GrantInPath(app.accounts.grants().await?.issue(id, reason, app.now(), None))))
+}
+
 /// The reason in a valid grant whose holder still counts.
-async fn reason_in(app: &Library, id: VideoId, grant: &str) -> Result<Option<Reason>, ApiError> {
+pub(super) async fn reason_in(app: &Library, id: VideoId, grant: &str) -> Result<Option<Reason>, ApiError> {
     let Some(Grant { reason, holder }) = app.accounts.grants().await?.verify(grant, id, app.now()) else {
         return Ok(None);
     };

@@ -20,13 +20,20 @@ use triton_http::ApiError;
 use triton_metadata::store::{StoreError, Stored};
 use triton_records::{
     CollectionRecord, LinkRecord, People, VideoCollections, VideoRecord, api_view,
-    audience::{Use, guests_download},
+    audience::{Use, guests_download, of_video},
 };
 
 use super::{audience, download, loan_view};
 use crate::{
     base::http::etag::Tagged,
-    library::{Library, channels, collections::people, site, videos::lifecycle::forecast},
+    library::{
+        Library, channels,
+        collections::people,
+        links::is_open_to_all,
+        playback::download_choice::{Right, choices},
+        site,
+        videos::lifecycle::forecast,
+    },
 };
 
 /// Converts a video to its API type for a caller who may watch it.
@@ -45,7 +52,7 @@ pub(crate) async fn view_through(
     let (home, prefix) = (collections.home.as_ref(), media_prefix(app, caller, record, collections, through).await?);
     let mut video = common_view(app, record, home, &prefix).await?;
     video.ready_in_minutes = Box::pin(forecast::ready_in_minutes(app, record)).await?;
-    video.download = video.download.and(download::address(app, caller, record, collections).await?);
+    download::complete(app, caller, record, collections, &mut video).await?;
     video.can_manage = may(caller, Action::Manage, record, home, app.now());
     video.can_own = may(caller, Action::Own, record, home, app.now());
     video.is_own = video.can_own.then(|| !record.access.is_owned_by_other_than(caller.user_id()));
@@ -145,6 +152,12 @@ fn notices(record: &VideoRecord, collections: &VideoCollections, now: Timestamp)
             "People who have got access since you edited this video can watch it when the new version is ready.";
         add(kind::WAITING, message);
     }
+    let has_password = record.links.iter().any(|link| link.is_live(now) && link.password_hash.is_some());
+    if has_password && is_open_to_all(of_video(record, collections.into()), now) {
+        let message = "A guest link has a password, but everybody can watch this video without it. Make the video and its \
+                       collections private, or end the link.";
+        add(kind::PASSWORD_BYPASSED, message);
+    }
     let end = record.broadcast.as_ref().and_then(|broadcast| broadcast.end);
     if let Some((reason, _)) = end.filter(|(reason, _)| reason.is_unwanted()) {
         add(kind::STOPPED, reason.message());
@@ -158,14 +171,16 @@ pub(crate) async fn view_with_link(app: &Library, record: &VideoRecord, link: &L
     let grant = app.accounts.grants().await?.issue(record.id, Reason::Link(link.id), now, link.expires_at);
     let home = app.store.home_of(record).await?;
     let mut video = common_view(app, record, home.as_ref(), &format!("{}{grant}", grant::PREFIX)).await?;
-    video.download = video.download.filter(|_| guests_download(record, home.as_ref(), link.id, app.now()));
+    if guests_download(record, home.as_ref(), link.id, now) {
+        video.download_choices = choices(record, Right::Viewer);
+    }
+    video.download.take_if(|_| video.download_choices.is_empty());
     Ok(video)
 }
 
 /// The name of the person who created a link.
 pub(crate) async fn link_maker(app: &Library, link: &LinkRecord) -> Result<Option<String>, StoreError> {
-    let Some(id) = link.created_by else { return Ok(None) };
-    Ok(app.accounts.user(id).await?.map(|user| user.display_name))
+    channels::public_name(app, link.created_by).await
 }
 
 /// The beginning of the addresses of a video's media. Those of a restricted video contain a grant, which ends with the

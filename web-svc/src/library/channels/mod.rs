@@ -3,6 +3,7 @@
 //! Videos and collections name their owner, not the channel. So a new name or handle is one commit, and a channel that is
 //! removed or hidden leaves no trace in them.
 
+mod earlier_work;
 pub(crate) mod following;
 mod pictures;
 pub(crate) mod routes;
@@ -40,6 +41,15 @@ pub(crate) async fn name_of(app: &Library, owner: Option<UserId>) -> Result<Opti
     Ok(of_owner(app, owner).await?.map(|channel| channel.view()))
 }
 
+/// The name that visitors may read: that of the person's channel, or else the display name that was chosen for them.
+pub(crate) async fn public_name(app: &Library, person: Option<UserId>) -> Result<Option<String>, StoreError> {
+    if let Some(channel) = of_owner(app, person).await? {
+        return Ok(Some(channel.name));
+    }
+    let Some(person) = person else { return Ok(None) };
+    Ok(app.accounts.user(person).await?.and_then(|user| user.chosen_name()))
+}
+
 /// The channel that has this handle, or has had it.
 pub(crate) async fn with_handle(app: &Library, text: &str) -> Result<Option<ChannelRecord>, StoreError> {
     let Ok(handle) = text.parse() else { return Ok(None) };
@@ -63,6 +73,7 @@ pub(crate) async fn view(
         video_count: app.store.count_in_channel(channel.owner, &list_viewer(caller, false)).await?,
         followed: follows.iter().any(|follow| follow.channel == channel.owner),
         owner_id: is_in_charge.then_some(channel.owner),
+        needs_review: caller.user_id() == Some(channel.owner) && earlier_work::needs_review(app, channel).await?,
         upcoming: Vec::new(),
         created_at: channel.created_at,
     })
@@ -82,6 +93,13 @@ async fn save(
         let detail = format!("`about` can have at most {DESCRIPTION_CHARS_MAX} characters.");
         return Err(ApiError::new(ProblemType::Unprocessable, detail));
     }
+    let created_at = app.store.channel(owner).await?.map(|channel| channel.value.created_at);
+    let shows_earlier_work = details.earlier_work.or(created_at.is_none().then_some(false));
+    if shows_earlier_work == Some(false) {
+        // A request that is refused for its handle must change nothing.
+        with_reservation(app, Change::new(), owner, &handle).await?;
+        earlier_work::take_out(app, owner, created_at.unwrap_or_else(|| app.now())).await?;
+    }
     let channel = decide(&*app.journal, || async {
         let stored = app.store.channel(owner).await?;
         let expect = Expect::unchanged(stored.as_ref());
@@ -89,6 +107,7 @@ async fn save(
         channel.set_handle(handle.clone());
         channel.name.clone_from(&name);
         channel.about.clone_from(&details.about);
+        channel.is_reviewed |= shows_earlier_work.is_some();
         let change = while_active(app, owner).await?.put(RecordKey::channel(owner), expect, &channel)?;
         Ok::<_, ApiError>((channel, Some(with_reservation(app, change, owner, &handle).await?)))
     })

@@ -182,7 +182,7 @@ impl Visit<'_> {
                 return Ok(Some(Video { collection: record.collection, ..video }));
             }
             let loan = loan_view::loan(app, &record, collection, false).await?;
-            return Ok(Some(Video { loan, download: None, ..video }));
+            return Ok(Some(Video { loan, download: None, download_choices: Vec::new(), ..video }));
         }
         let collections = if is_at_home && record.loans.is_empty() {
             VideoCollections { home: Some(collection.clone()), borrowers: Vec::new() }

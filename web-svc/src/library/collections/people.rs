@@ -71,6 +71,10 @@ pub(crate) async fn owner_name(
     caller: &Identity,
     access: &VideoAccess,
 ) -> Result<Option<String>, StoreError> {
-    let Some(owner) = access.owner.filter(|_| !matches!(caller, Identity::Anonymous { .. })) else { return Ok(None) };
+    let is_visitor = match caller {
+        Identity::Person(person) => person.is_platform_guest(),
+        other => matches!(other, Identity::Anonymous { .. }),
+    };
+    let Some(owner) = access.owner.filter(|_| !is_visitor) else { return Ok(None) };
     Ok(app.accounts.user(owner).await?.map(|owner| owner.display_name))
 }

@@ -38,10 +38,7 @@ pub(crate) async fn create(
     new: NewHandInLink,
 ) -> Result<LinkRecord, ApiError> {
     app.membership.require(Feature::WithheldVideos)?;
-    let downloads_off = new.allow_download == Some(false);
-    if downloads_off {
-        app.membership.require(Feature::HandInDownloads)?;
-    }
+    let downloads_off = new.allow_download != Some(true);
     check_quota(new.quota_bytes)?;
     let expires_at = Some(new.expires_at.unwrap_or_else(|| app.now() + OPEN_FOR_DEFAULT));
     let link = new_link(app, caller, NewShareLink { name: new.name, expires_at, ..NewShareLink::default() }).await?;

@@ -31,7 +31,7 @@ use triton_metadata::{
 };
 use triton_records::{
     CollectionLinkTarget, CollectionRecord, LinkRecord, LinkTarget, RecordKey, StreamLinkTarget, VideoRecord, Within,
-    audience,
+    audience::{self, Admission},
 };
 
 use crate::library::{
@@ -56,7 +56,7 @@ impl Links<'_> {
         caller: &Identity,
         new: NewShareLink,
     ) -> Result<LinkRecord, ApiError> {
-        self.check_room(app, caller).await?;
+        self.check_new(app, caller, &new).await?;
         self.add(app, caller, new_link(app, caller, new).await?).await
     }
 
@@ -81,8 +81,27 @@ impl Links<'_> {
     }
 
     /// Hashing a password takes long, so this comes first.
-    async fn check_room(self, app: &Library, caller: &Identity) -> Result<(), ApiError> {
-        self.prepare(app, caller, |list| Ok(((), self.make_room(list, app.now())?))).await.map(drop)
+    async fn check_new(self, app: &Library, caller: &Identity, new: &NewShareLink) -> Result<(), ApiError> {
+        self.prepare(app, caller, |list| Ok(((), self.make_room(list, app.now())?))).await?;
+        if new.password.as_ref().is_some_and(|password| !password.is_empty()) && self.is_open(app, caller).await? {
+            let detail = "Everybody can watch this without a link, so a password would protect nothing. Make it private \
+                          first, and also its collections.";
+            return Err(ApiError::new(ProblemType::Conflict, detail).with_code(ProblemCode::OpenToAll));
+        }
+        Ok(())
+    }
+
+    async fn is_open(self, app: &Library, caller: &Identity) -> Result<bool, ApiError> {
+        let now = app.now();
+        let video = match self {
+            Self::Video(permit) => videos::find(app, permit.id()).await?.value,
+            Self::Stream(id) => streams::find_managed(app, caller, id).await?.value.as_video(now),
+            Self::Collection(id) => {
+                return Ok(is_open_to_all(audience::of_collection(&collections::find(app, id).await?.value), now));
+            }
+        };
+        let collections = app.store.collections_of(&video).await?;
+        Ok(is_open_to_all(audience::of_video(&video, (&collections).into()), now))
     }
 
     async fn add(self, app: &Library, caller: &Identity, link: LinkRecord) -> Result<LinkRecord, ApiError> {
@@ -175,6 +194,11 @@ impl Links<'_> {
             }
         }
     }
+}
+
+/// Returns true if visitors can watch without a link, now or after a later start.
+pub(crate) fn is_open_to_all<'a>(mut admissions: impl Iterator<Item = Admission<'a>>, now: Timestamp) -> bool {
+    admissions.any(|one| one.who.is_open() && one.share_times.until.is_none_or(|end| end > now))
 }
 
 /// If the list is full, removes a link that has ended. Such links are only kept so that people can undo that.

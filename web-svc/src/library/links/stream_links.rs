@@ -41,8 +41,9 @@ pub(crate) async fn create(
 ) -> Result<LinkRecord, ApiError> {
     let NewStreamLink { name, expires_at, password, download, all_broadcasts } = new;
     let links = Links::Stream(id);
-    links.check_room(app, caller).await?;
-    let link = new_link(app, caller, NewShareLink { name, expires_at, password, download }).await?;
+    let new = NewShareLink { name, expires_at, password, download };
+    links.check_new(app, caller, &new).await?;
+    let link = new_link(app, caller, new).await?;
     let link = links.add(app, caller, LinkRecord { all_broadcasts, ..link }).await?;
     // Only the committed link names its broadcast.
     let committed = app.store.stream(id).await?.map_or_default(|stream| stream.value.links);

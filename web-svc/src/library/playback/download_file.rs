@@ -7,12 +7,23 @@ use futures_util::{
     StreamExt as _, TryStreamExt as _,
     stream::{self, BoxStream},
 };
-use triton_api::{BlobKey, Generation, VideoId, rest::storage::BLOB_BYTES_MAX};
+use triton_api::{
+    BlobKey, Generation, ProblemCode, ProblemType, VideoId,
+    rest::{storage::BLOB_BYTES_MAX, video::DownloadQuality},
+};
+use triton_http::ApiError;
 use triton_media::{DOWNLOAD_HEAD_FILE, DOWNLOAD_PARTS_FILE, download::Part, segment_file};
-use triton_records::{Download, VideoRecord};
+use triton_records::{Download, Published, VideoRecord};
 use triton_ring::{Ring, RingError};
 
-use super::{mp4_index::Mp4Index, original};
+use super::{
+    download_choice::{Choice, Right, choose},
+    mp4_index::Mp4Index,
+    original,
+};
+use crate::{base::http::attachment::plain_name, library::Library};
+
+const RETRY_SECONDS: u32 = 600;
 
 /// A file of a video.
 #[derive(Debug, Clone)]
@@ -27,9 +38,9 @@ pub struct DownloadFile {
 #[derive(Debug, Clone)]
 enum Kind {
     Original,
-    /// The renditions of a cut generation, whose index is stored.
+    /// The best rendition of a cut generation, whose index is stored.
     Cut(Generation),
-    Uncut(Generation, Arc<Mp4Index>),
+    Indexed(Generation, Arc<Mp4Index>),
 }
 
 /// Consecutive ranges of blobs.
@@ -46,16 +57,22 @@ impl DownloadFile {
         }
     }
 
-    /// The file that viewers may have. `None` while the cuts are applied again, such as after a restore.
-    pub(crate) fn for_viewers(video: &VideoRecord) -> Option<Self> {
-        let Download::Cut(generation, len_bytes) = video.shown_download()? else { return Some(Self::original(video)) };
-        Some(Self { name: mp4_name(video), len_bytes, id: video.id, kind: Kind::Cut(generation) })
-    }
-
-    /// The renditions of an uncut generation.
-    pub(super) fn of_renditions(video: &VideoRecord, generation: Generation, index: Arc<Mp4Index>) -> Self {
+    /// The first call for a selection of renditions can take seconds.
+    pub(crate) async fn open(app: &Library, video: &VideoRecord, choice: &Choice) -> Result<Self, ApiError> {
+        let Choice::Renditions(selection) = choice else { return Ok(Self::original(video)) };
+        if waits_for_ladder(video, choice) {
+            return Err(being_encoded());
+        }
+        let extension = if selection.video.is_some() { "mp4" } else { "m4a" };
+        // The name of the uploaded file is not for viewers.
+        let name = format!("{}.{extension}", plain_name(&video.title));
+        let is_best = choose(video, Right::Viewer, Some(DownloadQuality::Best)).is_ok_and(|best| best == *choice);
+        if is_best && let Some(Download::Cut(generation, len_bytes)) = video.shown_download() {
+            return Ok(Self { name, len_bytes, id: video.id, kind: Kind::Cut(generation) });
+        }
+        let index = app.mp4_indexes.of(app, video.id, selection).await?;
         let len_bytes = index.head.len() as u64 + index.parts.iter().map(|part| part.len_bytes).sum::<u64>();
-        Self { name: mp4_name(video), len_bytes, id: video.id, kind: Kind::Uncut(generation, index) }
+        Ok(Self { name, len_bytes, id: video.id, kind: Kind::Indexed(selection.generation, index) })
     }
 
     /// A text that differs for each content.
@@ -63,7 +80,7 @@ impl DownloadFile {
         let kind = match &self.kind {
             Kind::Original => "original".to_owned(),
             Kind::Cut(generation) => format!("cut-{generation}"),
-            Kind::Uncut(generation, _) => format!("uncut-{generation}"),
+            Kind::Indexed(generation, _) => format!("uncut-{generation}"),
         };
         format!("{kind}-{}-{}", self.id, self.len_bytes)
     }
@@ -80,7 +97,7 @@ impl DownloadFile {
                 };
                 stream::once(opened).flatten().boxed()
             }
-            Kind::Uncut(generation, index) => {
+            Kind::Indexed(generation, index) => {
                 let in_head = |at: u64| usize::try_from(at).unwrap_or(usize::MAX).min(index.head.len());
                 let in_media = |at: u64| at.saturating_sub(index.head.len() as u64);
                 let head = index.head.slice(in_head(range.start)..in_head(range.end));
@@ -92,9 +109,16 @@ impl DownloadFile {
     }
 }
 
-fn mp4_name(video: &VideoRecord) -> String {
-    let name = &video.original.file_name;
-    format!("{}.mp4", name.rsplit_once('.').map_or(name.as_str(), |(stem, _)| stem))
+/// Returns true if the file needs a video rendition that is only encoded while people watch it.
+pub(crate) fn waits_for_ladder(video: &VideoRecord, choice: &Choice) -> bool {
+    let needs_video = matches!(choice, Choice::Renditions(selection) if selection.video.is_some());
+    needs_video && video.published.as_ref().is_some_and(Published::is_on_request)
+}
+
+pub(crate) fn being_encoded() -> ApiError {
+    ApiError::new(ProblemType::Unavailable, "The download is being prepared. Try again in some minutes.")
+        .with_code(ProblemCode::BeingEncoded)
+        .with_retry_after_seconds(RETRY_SECONDS)
 }
 
 fn read_blobs(

@@ -1,69 +1,40 @@
 //! The file that podcast apps get. They play few formats, and recognise them by the extension in the address.
 
-use triton_api::{Generation, ProblemType};
-use triton_http::ApiError;
-use triton_records::{Download, Published, VideoRecord};
+use triton_api::rest::video::DownloadQuality;
+use triton_records::VideoRecord;
 
-use super::download_file::DownloadFile;
-use crate::library::Library;
+use super::download_choice::{Choice, Right, choose, gets_original};
 
-/// The extensions and media types of the originals that apps get unchanged. Their renditions would turn them into videos.
-const AUDIO_FORMATS: [(&str, &str); 2] = [("mp3", "audio/mpeg"), ("m4a", "audio/x-m4a")];
-const RETRY_SECONDS: u32 = 600;
+const M4A: (&str, &str) = ("m4a", "audio/x-m4a");
+/// The extensions and media types of the uploads that apps get as audio.
+const AUDIO_FORMATS: [(&str, &str); 2] = [("mp3", "audio/mpeg"), M4A];
 
 /// A video as an episode of a podcast.
 pub(crate) struct Episode {
     /// The last part of its address.
     pub(crate) name: String,
     pub(crate) media_type: &'static str,
-    /// The size for the feed. For renditions, it is an estimate, because only their index has the exact one.
+    /// The size for the feed. For renditions, it is an estimate.
     pub(crate) announced_bytes: u64,
-    source: Source,
-}
-
-enum Source {
-    Download(DownloadFile),
-    Renditions(Generation),
+    pub(crate) choice: Choice,
 }
 
 impl Episode {
     /// `None` until the whole video plays.
     pub(crate) fn of(video: &VideoRecord) -> Option<Self> {
-        let published = video.published.as_ref().filter(|published| published.growing_since.is_none())?;
-        let file = DownloadFile::for_viewers(video)?;
-        let extension = file.name.rsplit_once('.').map_or("", |(_, extension)| extension);
+        video.published.as_ref().filter(|published| published.growing_since.is_none())?;
+        let extension = video.original.file_name.rsplit_once('.').map_or("", |(_, extension)| extension);
         let audio = AUDIO_FORMATS.into_iter().find(|(known, _)| known.eq_ignore_ascii_case(extension));
-        let (announced_bytes, source) = if audio.is_none() && video.shown_download()? == Download::Original {
-            (estimated_bytes(published), Source::Renditions(published.generation))
-        } else {
-            (file.len_bytes, Source::Download(file))
+        let (quality, (extension, media_type)) = match audio {
+            Some(format) if gets_original(video, Right::Viewer) => (DownloadQuality::Original, format),
+            Some(_) => (DownloadQuality::Audio, M4A),
+            None => (DownloadQuality::Best, ("mp4", "video/mp4")),
         };
-        let (extension, media_type) = audio.unwrap_or(("mp4", "video/mp4"));
-        Some(Self { name: format!("episode.{extension}"), media_type, announced_bytes, source })
+        let choice = choose(video, Right::Viewer, Some(quality)).ok()?;
+        let announced_bytes = match &choice {
+            Choice::Original => video.original.len_bytes,
+            Choice::Renditions(selection) => selection.size_bytes,
+        };
+        Some(Self { name: format!("episode.{extension}"), media_type, announced_bytes, choice })
     }
-
-    pub(crate) fn has_renditions(&self) -> bool {
-        matches!(self.source, Source::Renditions(_))
-    }
-
-    /// The file. The first call for a video can take seconds.
-    pub(crate) async fn open(self, app: &Library, video: &VideoRecord) -> Result<DownloadFile, ApiError> {
-        match self.source {
-            Source::Download(file) => Ok(file),
-            Source::Renditions(_) if video.published.as_ref().is_some_and(Published::is_on_request) => {
-                let detail = "This video is not encoded yet. Try again in some minutes.";
-                Err(ApiError::new(ProblemType::Unavailable, detail).with_retry_after_seconds(RETRY_SECONDS))
-            }
-            Source::Renditions(generation) => {
-                let index = app.mp4_indexes.of(app, video.id, generation).await?;
-                Ok(DownloadFile::of_renditions(video, generation, index))
-            }
-        }
-    }
-}
-
-fn estimated_bytes(published: &Published) -> u64 {
-    let audio = published.renditions.iter().filter(|rendition| rendition.width == 0);
-    let bitrate_bps: u64 = audio.chain(published.renditions.first()).map(|rendition| rendition.bitrate_bps).sum();
-    bitrate_bps.saturating_mul(published.duration_ms) / 8000
 }

@@ -1,5 +1,6 @@
 //! Reads the media of a video for players, downloads and ffmpeg.
 
+pub(crate) mod download_choice;
 pub mod download_file;
 pub(crate) mod early_segments;
 pub(crate) mod episode;

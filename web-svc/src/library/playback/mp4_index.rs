@@ -1,5 +1,5 @@
-//! Describes the renditions of an uncut video as one MP4 file. Few videos are ever requested in this form, so the index
-//! is built on demand and kept only in memory. Every process builds the same bytes.
+//! Describes renditions of a video as one MP4 file. Few videos are ever requested in this form, so the index is built on
+//! demand and kept only in memory. Every process builds the same bytes.
 
 use std::{sync::Arc, time::Duration};
 
@@ -19,7 +19,7 @@ use triton_metadata::store::StoreError;
 use triton_records::VideoRecord;
 use triton_ring::{Ring, RingError};
 
-use super::presentation;
+use super::{download_choice::Selection, presentation};
 use crate::library::Library;
 
 /// An hour of video needs about 2 MB.
@@ -42,7 +42,7 @@ pub(crate) struct Mp4Index {
 /// The recently used indexes. Cloning is cheap.
 #[derive(Clone)]
 pub(crate) struct Mp4Indexes {
-    cache: Cache<(VideoId, Generation), Arc<Mp4Index>>,
+    cache: Cache<(VideoId, Selection), Arc<Mp4Index>>,
     builds: Arc<Semaphore>,
 }
 
@@ -62,7 +62,7 @@ pub(crate) enum IndexError {
 
 impl Default for Mp4Indexes {
     fn default() -> Self {
-        let weight = |_: &(VideoId, Generation), index: &Arc<Mp4Index>| {
+        let weight = |_: &(VideoId, Selection), index: &Arc<Mp4Index>| {
             u32::try_from(index.head.len() + size_of_val(index.parts.as_slice())).unwrap_or(u32::MAX)
         };
         let cache = Cache::builder().weigher(weight).max_capacity(CACHE_BYTES_MAX).time_to_idle(CACHE_IDLE_MAX);
@@ -73,19 +73,24 @@ impl Default for Mp4Indexes {
 }
 
 impl Mp4Indexes {
-    /// The index of a generation that has been published completely.
+    /// The index of renditions that have been published completely.
     pub(crate) async fn of(
         &self,
         app: &Library,
         id: VideoId,
-        generation: Generation,
+        selection: &Selection,
     ) -> Result<Arc<Mp4Index>, ApiError> {
+        let generation = selection.generation;
         let load = Box::pin(async {
             let Ok(Ok(_permit)) = timeout(WAIT_MAX, self.builds.acquire()).await else { return Err(IndexError::Busy) };
             let presentation = presentation::complete(&app.store, id, generation).await?;
+            let presentation = presentation.with_only_video(selection.video.as_deref());
+            if presentation.is_playable() != selection.video.is_some() {
+                return Err(IndexError::Gone);
+            }
             build(&app.ring, id, generation, &presentation).await.map(Arc::new)
         });
-        self.cache.try_get_with((id, generation), load).await.map_err(|error| {
+        self.cache.try_get_with((id, selection.clone()), load).await.map_err(|error| {
             ApiError::new(ProblemType::Unavailable, "The file cannot be prepared right now. Try again in a while.")
                 .with_cause(error)
         })

@@ -1,10 +1,11 @@
 //! Creates, changes and deletes streams. `crate::ingest::live` runs their broadcasts.
 //!
 //! A stream is a template: each broadcast copies its title, owner, audience, collection and guest links into a new video.
-//! A later change of the stream leaves that video alone.
+//! A later change of the stream can only narrow the audience of the running one.
 
 pub(crate) mod announcements;
 pub mod keys;
+mod narrowing;
 pub(crate) mod routes;
 
 use triton_accounts::{Action, AuditDetail, Identity, NotedChange, links::check_limit, may_upload_into};
@@ -76,9 +77,11 @@ pub(crate) async fn edit(
 ) -> Result<StreamRecord, ApiError> {
     let (stream, has_new_audience) = decide(&*app.journal, || async {
         let Stored { value: mut stream, revision } = find_managed(app, caller, id).await?;
+        let before = stream.clone();
         let has_new_audience = apply(app, caller, &mut stream, patch).await?;
-        stream.has_changed |= has_new_audience;
-        let change = Change::new().put(RecordKey::stream(id), Expect::At(revision), &stream)?;
+        let change =
+            if has_new_audience { narrowing::follow(app, caller, &before, &mut stream).await? } else { Change::new() };
+        let change = change.put(RecordKey::stream(id), Expect::At(revision), &stream)?;
         Ok::<_, ApiError>(((stream, has_new_audience), Some(change)))
     })
     .await?;

@@ -135,8 +135,8 @@ async fn show(
 
 /// Change a stream.
 ///
-/// Its videos stay as they are, including a running broadcast. After a change of the audience or the collection, a sender
-/// that returns begins a new video.
+/// People who lose the stream also lose its running broadcast, and that video leaves a collection that the stream leaves. New
+/// people get only the next broadcast, so a sender that returns then begins a new video. Earlier videos stay as they are.
 #[utoipa::path(
     patch, path = route::STREAM, tag = "live", operation_id = "editStream", params(("id" = StreamId, Path, description = "The id of the stream.")),
     request_body = StreamPatch,

@@ -16,10 +16,9 @@ use triton_records::{DiscussionId, VideoRecord};
 
 use super::{
     discussion::{Visit, reader_id},
-    public_name,
     thread_list::{ThreadList, Window, view, whole_thread},
 };
-use crate::teaching::Teaching;
+use crate::{library::channels, teaching::Teaching};
 
 const THREADS_DEFAULT: u32 = 20;
 const THREADS_MAX: u32 = 100;
@@ -74,7 +73,7 @@ pub(super) async fn read(
         None => (visit.choose(query.collection, query.own).await?, None),
     };
     let public_name = match visit.caller.user_id() {
-        Some(person) if visit.is_public(&discussion) => public_name::of_person(visit.app, person).await?,
+        Some(person) if visit.is_public(&discussion) => channels::public_name(visit.app, Some(person)).await?,
         _ => None,
     };
     let head = CommentPage {

@@ -1,4 +1,4 @@
-//! The permission to download the original of a video.
+//! The permission to download a video.
 
 use reqwest::Method;
 use serde_json::{Value, json};

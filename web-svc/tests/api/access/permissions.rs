@@ -54,7 +54,7 @@ async fn every_operation_refuses_callers_without_permission() {
     let signed_out = signed_out.named("expired session");
     let (revoked, leader) = (revoked_token(&owner).await, leader_of_everybody(&admin).await);
     let internal = web.video().of(&owner).visibility("internal").create().await;
-    let upload = owner.request(Method::POST, "/api/v1/uploads").header("tus-resumable", "1.0.0");
+    let upload = owner.request(Method::POST, "/api/v1/uploads?visibility=public").header("tus-resumable", "1.0.0");
     let upload = upload.header("upload-length", "1000").send().await.unwrap();
     let upload = upload.headers()["location"].to_str().unwrap().rsplit('/').next().unwrap().to_owned();
     for (caller, is_listed) in

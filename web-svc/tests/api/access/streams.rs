@@ -91,6 +91,38 @@ async fn audience_sees_a_stream_and_only_its_managers_see_how_to_send() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn running_broadcast_loses_the_people_who_lose_its_stream_and_gains_nobody() {
+    let web = TestApp::start(NO_ENCODING).await;
+    let People { anonymous, owner, creator, viewer, .. } = People::of(&web).await;
+    let (path, stream) = create(&owner, json!({"title": "Hall", "visibility": "public"})).await;
+    let video = format!("/api/v1/videos/{}", broadcast(&owner, &stream).await.as_str().unwrap());
+    for (change, watchers, begins_anew) in [
+        (json!({"visibility": "internal"}), [false, true, true], false),
+        (json!({"visibility": "private", "shared_with": {"users": ["viewer"]}}), [false, false, true], false),
+        (json!({"shared_with": {"users": ["creator"]}}), [false, false, false], true),
+        (json!({"visibility": "public"}), [false, false, false], true),
+    ] {
+        owner.send(Method::PATCH, &path, change.clone(), 200).await;
+        for (caller, watches) in [&anonymous, &creator, &viewer].into_iter().zip(watchers) {
+            assert_eq!(caller.status(Method::GET, &video).await == 200, watches, "{} after {change}", caller.name);
+        }
+        assert_eq!(record(&web, &stream).await["has_changed"], begins_anew, "{change}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn running_broadcast_leaves_a_collection_with_its_stream() {
+    let web = TestApp::start(NO_ENCODING).await;
+    let People { owner, viewer, .. } = People::of(&web).await;
+    let course = owner.add_collection(json!({"title": "Art", "shared_with": {"users": ["viewer"]}})).await;
+    let (path, stream) = create(&owner, json!({"title": "Hall", "collection": course})).await;
+    let video = format!("/api/v1/videos/{}", broadcast(&owner, &stream).await.as_str().unwrap());
+    assert_eq!(viewer.status(Method::GET, &video).await, 200);
+    owner.send(Method::PATCH, &path, json!({"collection": null}), 200).await;
+    assert_eq!(viewer.status(Method::GET, &video).await, 404);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn guest_link_covers_one_broadcast_unless_its_maker_chooses_all() {
     let web = TestApp::start(NO_ENCODING).await;
     let People { anonymous: guest, owner, .. } = People::of(&web).await;
@@ -99,7 +131,7 @@ async fn guest_link_covers_one_broadcast_unless_its_maker_chooses_all() {
     let share = async |new: Value| owner.send(Method::POST, &links, new, 201).await;
     let (one, all) = (share(json!({"password": "piano"})).await, share(json!({"all_broadcasts": true})).await);
     guest.send(Method::POST, &format!("/api/v1/stream-links/{}", token(&one)), json!({}), 401).await;
-    let waiting = json!({"title": "Wedding", "shared_by": "owner", "link_expires_at": null, "video": null});
+    let waiting = json!({"title": "Wedding", "shared_by": null, "link_expires_at": null, "video": null});
     assert_eq!(open(&guest, &one, 200).await, waiting);
 
     // A broadcast without content uses up no link.
@@ -154,7 +186,9 @@ async fn stream_follows_its_groups_and_its_heirs() {
     admin.send(Method::PATCH, &belongings, json!({"owner": "creator", "keep_links": true}), 200).await;
     assert!(creator.json(&path).await["can_manage"] == true && owner.status(Method::GET, &path).await == 404);
     assert_ne!(record(&web, &stream).await["key_hash"], former["key_hash"]);
-    assert_eq!(open(&anonymous, &link, 200).await["shared_by"], "creator");
+    let heir = format!("/api/v1/users/{}", creator.json("/api/v1/session").await["user"]["id"].as_str().unwrap());
+    creator.send(Method::PATCH, &heir, json!({"display_name": "Cora"}), 200).await;
+    assert_eq!(open(&anonymous, &link, 200).await["shared_by"], "Cora");
 
     assert_eq!(admin.status(Method::DELETE, &format!("/api/v1/users/{}", user_id(&admin, "creator").await)).await, 204);
     open(&anonymous, &link, 404).await;

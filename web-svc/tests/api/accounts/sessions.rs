@@ -285,6 +285,9 @@ async fn tritonctl_acts_for_the_person_who_has_signed_in() {
     assert_eq!(guest.status(Method::GET, &format!("/api/v1/videos/{id}")).await, 404, "the video is not private");
     guest.send(Method::POST, &open, json!({}), 401).await;
     let shared = guest.send(Method::POST, &open, json!({"password": PASSWORD}), 200).await;
+    assert!(shared["download"].is_null(), "the video is not encoded yet: {shared}");
+    ok(&format!("video downloads {id} original"));
+    let shared = guest.send(Method::POST, &open, json!({"password": PASSWORD}), 200).await;
     assert!(shared["download"].is_string(), "{shared}");
 
     ok("logout");

@@ -182,7 +182,7 @@ async fn uploads_that_name_no_audience_get_that_of_the_site() {
         let path = answer.headers()["location"].to_str().unwrap().replace("uploads", "videos");
         owner.json(&path).await["visibility"].clone()
     };
-    assert_eq!([form("").await, resumable("").await], ["public"; 2]);
+    assert_eq!([form("").await, resumable("").await], ["private"; 2]);
     admin.send(Method::PATCH, SITE, json!({"default_visibility": "internal"}), 200).await;
     assert_eq!([form("").await, resumable("").await], ["internal"; 2]);
     assert_eq!([form("?visibility=public").await, resumable("?visibility=public").await], ["public"; 2]);
@@ -193,7 +193,7 @@ async fn form_is_restricted_from_its_first_byte_also_without_accounts() {
     let dir = tempfile::tempdir().unwrap();
     let clip = clips::clip(dir.path(), "clip.mp4", 1, "160x90");
     let (_web, local) = start().await;
-    local.send(Method::PATCH, SITE, json!({"default_visibility": "private"}), 200).await;
+    local.send(Method::PATCH, SITE, json!({"default_visibility": "public"}), 200).await;
     let (resume, resumed) = tokio::sync::oneshot::channel::<()>();
     let upload = local.upload_slowly(&clip, "unlisted", async { resumed.await.unwrap() });
     let visibility = async || local.json("/api/v1/videos?all=true").await["items"][0]["visibility"].clone();

@@ -110,13 +110,13 @@ async fn link_decides_if_classmates_can_download() {
     let school = School::start(NO_ENCODING).await;
     let School { people, editor, pupil, course, .. } = &school;
     let (guest, file) = (&people.anonymous, std::fs::read(&school.clip).unwrap());
-    for (new, status) in [(json!({}), 200), (json!({"allow_download": false}), 403)] {
+    for (new, status) in [(json!({"allow_download": true}), 200), (json!({}), 403)] {
         let link = token(&editor.send(Method::POST, &collection(course, "/hand-in-links"), new, 201).await);
         assert_eq!(guest.json(&format!("/api/v1/hand-in-links/{link}")).await["allow_download"], status == 200);
         let upload = begin(guest, &link, file.len()).await.unwrap();
         assert_eq!(append(guest, &upload, &link, &file).await, 204);
         let video = upload.replace("/api/v1/uploads", VIDEOS);
-        editor.send(Method::PATCH, &video, json!({"released": true}), 200).await;
+        editor.send(Method::PATCH, &video, json!({"released": true, "offer_original": true}), 200).await;
         assert_eq!(pupil.status(Method::GET, &format!("{video}/download")).await.as_u16(), status);
     }
 }
@@ -160,7 +160,8 @@ async fn pupils_find_the_link_and_their_own_video_and_the_teacher_sees_who_is_mi
     assert!(
         record.watching_sender().is_some() && triton_testkit::patched(&record, replaced).watching_sender().is_none()
     );
-    let released = editor.send(Method::PATCH, &video, json!({"released": true}), 200).await;
+    let release = json!({"released": true, "allow_download": true, "offer_original": true});
+    let released = editor.send(Method::PATCH, &video, release, 200).await;
     assert_eq!(released["audience"]["includes_sender"], true);
 
     for (caller, knows_sender) in [(editor, true), (&classmate, false)] {

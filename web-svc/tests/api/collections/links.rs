@@ -35,7 +35,9 @@ async fn one_link_plays_the_videos_at_home_and_nothing_else() {
     let (segments, zip) =
         ([0, 1].map(|at| segment(&shared["items"][at])), shared["collection"]["download"].as_str().unwrap());
     assert!(plays(guest, &segments[0]).await && plays(guest, &segments[1]).await);
-    assert!(unzip(guest, zip).await == [("01 First.mp4".to_owned(), std::fs::read(&school.clip).unwrap())]);
+    let file = guest.get(shared["items"][0]["download"].as_str().unwrap()).await.1;
+    assert!(file != std::fs::read(&school.clip).unwrap(), "guests get the original");
+    assert!(unzip(guest, zip).await == [("01 First.mp4".to_owned(), file)]);
 
     school.edit(&second, json!({"collection": null})).await;
     assert!(plays(guest, &segments[0]).await && !plays(guest, &segments[1]).await);

@@ -93,10 +93,13 @@ pub(crate) fn titles(page: &Value) -> Vec<&str> {
     page["items"].as_array().unwrap().iter().map(|item| item["title"].as_str().unwrap()).collect()
 }
 
+/// Outside of a collection, the video is public unless the fields say otherwise.
 async fn upload(caller: &Caller, file: &Path, fields: &[(&'static str, &str)], status: u16) -> Value {
+    let has_home = fields.iter().any(|(name, _)| *name == "collection");
+    let path = if has_home { VIDEOS.to_owned() } else { format!("{VIDEOS}?visibility=public") };
     let form = fields.iter().fold(Form::new(), |form, (name, text)| form.text(*name, (*text).to_owned()));
     let answer =
-        caller.request(Method::POST, VIDEOS).multipart(form.file("file", file).await.unwrap()).send().await.unwrap();
+        caller.request(Method::POST, &path).multipart(form.file("file", file).await.unwrap()).send().await.unwrap();
     let (found, body) = (answer.status(), answer.json().await.unwrap());
     assert_eq!(found, status, "{}: {body}", caller.name);
     body

@@ -1,6 +1,7 @@
 //! Channels, the front page, and what search engines and feed readers get.
 
 mod channels;
+mod earlier_work;
 mod following;
 mod onwards;
 mod outlets;
@@ -32,7 +33,7 @@ async fn channel_path(person: &Caller) -> String {
 }
 
 async fn save_channel(person: &Caller, handle: &str, status: u16) -> Value {
-    let details = json!({"handle": handle, "name": "Olga Builds", "about": "Chairs and tables"});
+    let details = json!({"handle": handle, "name": "Olga Builds", "about": "Chairs and tables", "earlier_work": true});
     person.send(Method::PUT, &channel_path(person).await, details, status).await
 }
 

@@ -119,6 +119,21 @@ async fn podcast_app_is_asked_to_return_and_then_gets_the_file() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn download_orders_the_ladder_and_then_has_every_frame() {
+    let web = TestApp::start(WHEN_WATCHED).await;
+    let video = video_on_request(&web).await;
+    let download = video.path("/download?quality=best");
+    for path in [&download, &format!("/api/v1/download?ids={}&quality=best", video.id)] {
+        let request = video.owner.request(Method::GET, path).header("user-agent", "Googlebot/2.1");
+        assert_eq!(request.send().await.unwrap().json::<Value>().await.unwrap()["code"], "being-encoded", "{path}");
+    }
+    assert_eq!(missing(&video).await["ordered"], false);
+    assert_eq!(video.owner.get(&download).await.0, 503);
+    until_complete(&video).await;
+    assert_eq!(frame_numbers(&format!("{}{download}", web.origin)), (0..FRAMES).collect::<Vec<_>>());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn cut_hides_the_parts_of_a_video_that_waits_for_viewers() {
     let web = TestApp::start(WHEN_WATCHED).await;
     let (copied, on_request) = (copied_video(&web).await, video_on_request(&web).await);

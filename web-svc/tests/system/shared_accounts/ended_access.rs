@@ -106,7 +106,7 @@ async fn ended_link_stops_playback_everywhere_while_others_play_on() {
     assert!(!refused.text().await.unwrap().contains("clip"));
     anonymous.send(Method::POST, &open, json!({"password": "wrong"}), 401).await;
     let video = anonymous.send(Method::POST, &open, json!({"password": "piano"}), 200).await;
-    assert_eq!((&video["shared_by"], &video["download"]), (&json!("owner"), &json!(null)));
+    assert_eq!((&video["shared_by"], &video["download"]), (&json!(null), &json!(null)));
     assert_eq!(video["can_manage"], false);
     let guest = anonymous.at(&second.origin);
     let segment = first_segment(&guest, &video).await;

@@ -1,6 +1,7 @@
 //! The REST types of videos.
 
 mod audience;
+mod download;
 mod requests;
 pub mod work_timeline;
 
@@ -9,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 pub use self::audience::{Audience, Viewers};
+pub use self::download::{DownloadChoice, DownloadQuality, QualityError, QualityQuery};
 pub use self::requests::{
     DeleteQuery, EncodeTime, PosterQuery, PosterTime, RelatedQuery, ShowQuery, UploadQuery, VideoForm, VideoPatch,
     VideoQuery, VideoSort,
@@ -46,7 +48,7 @@ pub mod route {
     pub const RELATED: &str = "/api/v1/videos/{id}/related";
     /// Choose the preview image.
     pub const CHOSEN_POSTER: &str = "/api/v1/videos/{id}/poster";
-    /// The original file, byte for byte, or the cut video.
+    /// The video as one file.
     pub const DOWNLOAD: &str = "/api/v1/videos/{id}/download";
     /// The file for podcast apps.
     pub const EPISODE: &str = "/api/v1/videos/{id}/podcast/{file}";
@@ -111,13 +113,13 @@ pub enum FailureCause {
 #[serde(rename_all = "lowercase")]
 pub enum Visibility {
     /// Everybody can see the video in the list.
-    #[default]
     Public,
     /// The video is not in the list, but everybody with its address can watch it.
     Unlisted,
     /// Everybody who is signed in can see the video in the list.
     Internal,
     /// Only the owner, administrators, and people and groups with whom it is shared can see the video.
+    #[default]
     Private,
     /// A value that only a newer server knows.
     #[serde(skip_deserializing)]
@@ -236,10 +238,17 @@ pub struct Video {
     pub renditions: Vec<Rendition>,
     /// The playback paths. Null until the video can be played.
     pub playback: Option<Playback>,
-    /// The path of the original file, or of the cut video. Null if it is incomplete, and if the caller may not download it.
+    /// The path of the video as one file. Viewers get an MP4 file, and the people who manage an uncut video get its original.
+    /// Null if there is no file for the caller.
     #[serde(default)]
     #[schema(required)]
     pub download: Option<String>,
+    /// The files that the caller can choose from. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub download_choices: Vec<DownloadChoice>,
+    /// True if everybody who may download the video can have its original, unless it is cut.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub offer_original: bool,
     /// False if only the people who manage the video may download it.
     #[serde(default = "downloads_are_allowed")]
     #[schema(required)]

@@ -36,6 +36,10 @@ pub struct VideoPatch {
     /// Set this to false so that only the people who manage the video can download it. It also applies to share links.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_download: Option<bool>,
+    /// True gives the uploaded file to everybody who may download the video, unless it is cut. That file can contain the place
+    /// of the recording, and scenes that do not play. The offer does not cover a later file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub offer_original: Option<bool>,
     /// True turns on all discussions of the video. False hides their comments, except in collections that allow comments.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_comments: Option<bool>,
@@ -282,8 +286,8 @@ pub struct VideoForm {
     /// The description, at most 10,000 characters.
     #[schema(value_type = String, required = false, max_length = 10_000)]
     pub description: Option<String>,
-    /// The audience that can find the video. The default is `public`, unless the settings of the site name another one.
-    /// In a collection, the default is `private`, so that the collection decides.
+    /// The audience that can find the video. The default is `private`, unless the settings of the site name another one.
+    /// In a collection, the default is always `private`, so that the collection decides.
     #[schema(value_type = Visibility, required = false)]
     pub visibility: Option<Visibility>,
     /// The home of the video, which the caller must be allowed to edit.

@@ -35,7 +35,7 @@ pub(crate) async fn is_supported(run: &VideoRun) -> bool {
 pub(crate) async fn send(run: &VideoRun, first_web: usize, title: &str, file: &Bytes) -> UploadOutcome {
     let create = run
         .http
-        .post(format!("{}{PATH}", run.origin(first_web)))
+        .post(format!("{}{PATH}?visibility=public", run.origin(first_web)))
         .header(RESUMABLE, VERSION)
         .header("upload-length", file.len())
         .header(

@@ -89,6 +89,12 @@ impl Store {
         Ok(ids(&rows.during("looking for the videos of a person")?))
     }
 
+    /// The videos of a person, or those without an owner, including the trash and unfinished uploads.
+    pub async fn all_videos_of(&self, owner: Option<UserId>) -> Result<Vec<VideoId>, StoreError> {
+        let query = sqlx::query("SELECT id FROM videos WHERE owner IS ?").bind(owner.map(|id| id.to_string()));
+        Ok(ids(&query.fetch_all(&self.readers).await.during("looking for all videos of an owner")?))
+    }
+
     /// The videos that a person owns or has handed in, without the trash and those that others have handed in.
     pub async fn videos_made_by(&self, user: UserId) -> Result<Vec<VideoId>, StoreError> {
         let query = sqlx::query(

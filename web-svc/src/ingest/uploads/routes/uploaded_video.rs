@@ -52,7 +52,14 @@ pub(super) async fn show(
     }
     let mut video = view(&app, &caller, &record).await?;
     if !may(&caller, Action::Watch, &record, app.store.home_of(&record).await?.as_ref(), app.now()) {
-        video = Video { playback: None, download: None, captions: Vec::new(), descriptions: Vec::new(), ..video };
+        video = Video {
+            playback: None,
+            download: None,
+            download_choices: Vec::new(),
+            captions: Vec::new(),
+            descriptions: Vec::new(),
+            ..video
+        };
     }
     if record.state != VideoState::Uploading {
         video.duplicate_of = duplicates::of_upload(&app, &caller, &record).await;

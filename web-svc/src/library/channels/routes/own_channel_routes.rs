@@ -98,8 +98,9 @@ pub(super) async fn show(State(app): State<Library>, in_charge: InCharge) -> Res
 
 /// Create or change your channel.
 ///
-/// Everybody can see its name, picture and text. Your videos and collections name it, except hand-ins, courses, and those that
-/// you got from somebody else. A former handle leads to the new one, and nobody else can get it.
+/// Everybody can see its name, picture and text. Your later videos and collections name it, and with `earlier_work` also
+/// the present ones. Hand-ins, courses, and those that you got from somebody else do not. A former handle leads to the new one,
+/// and nobody else can get it.
 #[utoipa::path(
     put, path = route::OF_USER, tag = "channels", operation_id = "saveChannel", params(("id" = UserId, Path, description = "The id of the person.")),
     request_body = ChannelDetails,

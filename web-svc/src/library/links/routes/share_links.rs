@@ -62,8 +62,7 @@ pub(super) async fn list(
 
 /// Create a share link.
 ///
-/// Everybody who has the link can watch the video without an account, whatever its visibility is. A password or an end
-/// protects only `internal` and `private` videos, because everybody can watch the others without the link, too.
+/// Everybody who has the link can watch the video without an account, whatever its visibility is.
 #[utoipa::path(
     post, path = route::LINKS, tag = "videos", operation_id = "createLink", params(("id" = VideoId, Path, description = "The id of the video.")),
     request_body = NewShareLink,
@@ -71,7 +70,7 @@ pub(super) async fn list(
         (status = 201, description = "The new link.", body = ShareLink,
          headers(("location" = String, description = "The path of the link."))),
         (status = 404, description = "The video does not exist."),
-        (status = 409, description = "The video has too many links, or a form is still uploading it."),
+        (status = 409, description = "The video has too many links, or a form is still uploading it. Or the link has a password, and everybody can watch without it."),
         (status = 422, description = "The name or the end is not allowed."),
     )
 )]

@@ -62,7 +62,7 @@ pub(super) async fn list(
         (status = 201, description = "The new link.", body = StreamLink,
          headers(("location" = String, description = "The path of the link."))),
         (status = 404, description = "The stream does not exist."),
-        (status = 409, description = "The stream or its running broadcast has too many links."),
+        (status = 409, description = "The stream or its running broadcast has too many links. Or the link has a password, and everybody can watch without it."),
         (status = 422, description = "The name or the end is not allowed."),
     )
 )]

@@ -1,18 +1,22 @@
 //! Downloads a video as one file.
 
-use axum::{body::Body, extract::State, response::Response};
+use axum::{Extension, body::Body, extract::State, response::Response};
 use futures_util::StreamExt as _;
 use http::{HeaderMap, Method, header};
 use serde::Deserialize;
-use triton_accounts::{Action, may};
 use triton_api::{
-    ProblemType, VideoId,
-    rest::{editing::DownloadQuery, schema::Binary, video::route},
+    VideoId,
+    rest::{
+        editing::DownloadQuery,
+        schema::Binary,
+        video::{QualityQuery, route},
+    },
 };
 use triton_http::{
     ApiError,
     request::extract::{Path, Query},
 };
+use triton_records::VideoRecord;
 
 use crate::{
     base::http::{
@@ -21,48 +25,58 @@ use crate::{
     },
     library::{
         Library,
-        access::{Authorized, Download},
-        playback::{download_file::DownloadFile, episode::Episode},
+        access::{Authorized, Download, GrantInPath, download_right},
+        playback::{
+            download_choice::{Choice, Right, choose},
+            download_file::{DownloadFile, waits_for_ladder},
+            episode::Episode,
+        },
         videos::demand,
     },
 };
 
-/// Download the original file.
+/// Download a video.
 ///
-/// If the video is cut, viewers get the cut video as an MP4 file. The people who manage it get the original, unless they add
-/// `cut=true` or use only the grant in the address.
+/// Viewers get an MP4 file of the renditions, or the original if the video has `offer_original`. The people who manage the
+/// video get the original. If the video is cut, they get it only with a session or with a token that may change the video.
 ///
 /// Links on other websites work only for videos that everybody may watch, because sessions do not count there.
 #[utoipa::path(
-    get, path = route::DOWNLOAD, tag = "media", operation_id = "downloadOriginal", params(("id" = VideoId, Path, description = "The id of the video."), DownloadQuery),
+    get, path = route::DOWNLOAD, tag = "media", operation_id = "downloadOriginal",
+    params(("id" = VideoId, Path, description = "The id of the video."), QualityQuery, DownloadQuery),
     responses(
         (status = 200, description = "The whole file.", content_type = "application/octet-stream", body = Binary),
         (status = 206, description = "The requested range of the file.", content_type = "application/octet-stream", body = Binary),
-        (status = 403, description = "The owner has turned off downloads."),
-        (status = 409, description = "The video is still being uploaded, or its cuts are being applied again."),
+        (status = 403, description = "The owner has turned off downloads, or does not offer the original."),
+        (status = 404, description = "The video does not exist, or the quality is `audio` and it has no sound."),
+        (status = 409, description = "The video is still being uploaded or processed."),
+        (status = 503, description = "The video has waited for viewers, and is being encoded now. See `Retry-After`."),
     )
 )]
 pub(super) async fn download(
     State(app): State<Library>,
-    Authorized { permit, video, collections, caller, .. }: Authorized<Download>,
-    Query(query): Query<DownloadQuery>,
+    Authorized { video, collections, caller, .. }: Authorized<Download>,
+    grant: Option<Extension<GrantInPath>>,
+    Query(QualityQuery { quality }): Query<QualityQuery>,
+    Query(DownloadQuery { cut }): Query<DownloadQuery>,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
-    let (id, video) = (permit.id(), video.value);
-    video.check_has_original()?;
-    let file = if !query.cut && may(&caller, Action::Manage, &video, &collections, app.now()) {
-        DownloadFile::original(&video)
-    } else {
-        let detail = "The cut video is being prepared. Download it when it plays.";
-        DownloadFile::for_viewers(&video).ok_or_else(|| ApiError::new(ProblemType::Conflict, detail))?
-    };
-    send(&app, id, &file, "application/octet-stream", &headers).await
+    let video = video.value;
+    let grant = grant.map(|Extension(grant)| grant);
+    let right = download_right(&app, grant, &caller, &video, &collections).await?;
+    let right = right.filter(|_| !cut || quality.is_some()).unwrap_or(Right::Viewer);
+    let choice = choose(&video, right, quality)?;
+    if waits_for_ladder(&video, &choice) {
+        order_ladder(&app, &video, &headers);
+    }
+    let file = DownloadFile::open(&app, &video, &choice).await?;
+    send(&app, video.id, &file, "application/octet-stream", &headers).await
 }
 
 /// Download the file that a feed names.
 ///
-/// It is an MP4 file with the best H.264 rendition, or the original if that is an uncut MP3 or M4A file. It needs the
-/// permission to download, and never contains parts that were cut.
+/// It is an MP4 file with the best H.264 rendition. An uploaded MP3 or M4A file becomes an M4A file, unless its original is
+/// offered. It needs the permission to download, and never contains parts that were cut.
 #[utoipa::path(
     get, path = route::EPISODE, tag = "media", operation_id = "downloadEpisode",
     params(
@@ -86,15 +100,19 @@ pub(super) async fn download_episode(
 ) -> Result<Response, ApiError> {
     let episode = Episode::of(&video.value).filter(|episode| episode.name == file);
     let episode = episode.ok_or_else(|| ApiError::not_found("The video has no such file now. Load the feed again."))?;
+    let has_video = matches!(&episode.choice, Choice::Renditions(selection) if selection.video.is_some());
     // Some apps send no GET while HEAD fails.
-    let needs_ladder =
-        method == Method::GET || video.value.missing_qualities().is_some_and(|missing| missing.on_request);
-    if episode.has_renditions() && video.value.awaits_viewers() && needs_ladder && !demand::is_crawler(&headers) {
-        demand::order_for_viewers(&app, permit.id());
+    if (has_video && method == Method::GET) || waits_for_ladder(&video.value, &episode.choice) {
+        order_ladder(&app, &video.value, &headers);
     }
-    let media_type = episode.media_type;
-    let file = episode.open(&app, &video.value).await?;
-    send(&app, permit.id(), &file, media_type, &headers).await
+    let file = DownloadFile::open(&app, &video.value, &episode.choice).await?;
+    send(&app, permit.id(), &file, episode.media_type, &headers).await
+}
+
+pub(super) fn order_ladder(app: &Library, video: &VideoRecord, headers: &HeaderMap) {
+    if video.awaits_viewers() && !demand::is_crawler(headers) {
+        demand::order_for_viewers(app, video.id);
+    }
 }
 
 #[derive(Debug, Deserialize)]

@@ -1,4 +1,4 @@
-//! Writes originals into a ZIP file while the client reads it. Memory holds one piece of one file.
+//! Writes videos into a ZIP file while the client reads it. Memory holds one piece of one file.
 
 use std::{
     collections::HashSet,
@@ -13,6 +13,7 @@ use futures_util::{
 };
 use jiff::{Timestamp, tz::TimeZone};
 use triton_api::VideoId;
+use triton_http::ApiError;
 use triton_records::VideoRecord;
 use triton_ring::RingError;
 use zip::{
@@ -20,12 +21,10 @@ use zip::{
     write::{SimpleFileOptions, StreamWriter},
 };
 
-use crate::library::{Library, access::Downloader, playback::download_file::DownloadFile};
-
-/// The maximum length of a name without its number and extension, in bytes. File systems allow 255.
-const NAME_BYTES_MAX: usize = 200;
-/// Windows reserves these names, with any extension.
-const DEVICES: [&str; 4] = ["con", "prn", "aux", "nul"];
+use crate::{
+    base::http::attachment::plain_name,
+    library::{Library, access::Downloader, playback::download_file::DownloadFile},
+};
 
 /// The bytes of a ZIP file with these videos. It breaks off if the downloader loses the right to one that is still to come,
 /// so that nobody takes it for complete.
@@ -66,7 +65,7 @@ struct Archive {
     /// The beginning of the paths of the videos.
     folder: &'static str,
     names: Names,
-    /// The rest of the current original.
+    /// The rest of the current file.
     file: BoxStream<'static, Result<Bytes, RingError>>,
     /// `None` after the end.
     writer: Option<ZipWriter<StreamWriter<Output>>>,
@@ -101,13 +100,12 @@ impl Archive {
                 writer.start_file(name, options(self.app.now(), content.len() as u64))?;
                 writer.write_all(&content)?;
             } else if let Some(id) = self.waiting.next() {
-                let video = self.downloader.permitted(&self.app, id).await.unwrap_or_else(|error| {
-                    tracing::warn!(video.id = %id, ?error, "cannot check the right to download a video");
+                let opened = open(&self.app, &self.downloader, id).await.unwrap_or_else(|error| {
+                    tracing::warn!(video.id = %id, ?error, "cannot open a video for a ZIP file");
                     None
                 });
-                let found = video.and_then(|video| Some((DownloadFile::for_viewers(&video)?, video)));
-                let (file, video) =
-                    found.ok_or_else(|| io::Error::other(format!("the video {id} can no longer be downloaded")))?;
+                let (video, file) =
+                    opened.ok_or_else(|| io::Error::other(format!("the video {id} can no longer be downloaded")))?;
                 let path = format!("{}{}", self.folder, self.names.of(&video, &file));
                 writer.start_file(path, options(video.recorded_at.unwrap_or(video.created_at), file.len_bytes))?;
                 self.file = file.read(self.app.ring.clone(), 0..file.len_bytes);
@@ -116,6 +114,16 @@ impl Archive {
             }
         }
     }
+}
+
+async fn open(
+    app: &Library,
+    downloader: &Downloader,
+    id: VideoId,
+) -> Result<Option<(VideoRecord, DownloadFile)>, ApiError> {
+    let Some((video, choice)) = downloader.permitted(app, id).await? else { return Ok(None) };
+    let file = DownloadFile::open(app, &video, &choice).await?;
+    Ok(Some((video, file)))
 }
 
 /// Passes on what the writer produces.
@@ -178,15 +186,4 @@ fn title_with_origin(video: &VideoRecord) -> String {
     let sender = hand_in.from.as_ref().map(|name| format!("{mark}{name}"));
     let parts = [hand_in.assignment.as_deref(), sender.as_deref(), Some(video.title.as_str())];
     parts.into_iter().flatten().collect::<Vec<_>>().join(" - ")
-}
-
-/// A title as a name that all common file systems allow.
-pub(crate) fn plain_name(title: &str) -> String {
-    let name = title.replace(|letter: char| letter.is_control() || r#"<>:"/\|?*"#.contains(letter), "_");
-    let name = name.get(..name.floor_char_boundary(NAME_BYTES_MAX)).unwrap_or_default().trim_matches(['.', ' ']);
-    if name.is_empty() || DEVICES.contains(&name.to_lowercase().as_str()) {
-        format!("_{name}")
-    } else {
-        name.to_owned()
-    }
 }

@@ -112,10 +112,14 @@ impl CheckedPatch {
             video.apply(Event::SlidesHidden(is_hidden), now)?;
         }
         video.downloads_off = patch.allow_download.map_or(video.downloads_off, |is_allowed| !is_allowed);
+        if let Some(is_offered) = patch.offer_original {
+            video.offered_file = is_offered.then(|| video.file_id());
+        }
         video.allow_comments = patch.allow_comments.unwrap_or(video.allow_comments);
         video.public_comments = patch.public_comments.unwrap_or(video.public_comments);
         video.in_channel = patch.in_channel.or(video.in_channel);
         video.visibility = patch.visibility.unwrap_or(video.visibility);
+        video.is_audience_chosen |= patch.visibility.is_some() && video.access.owner.is_none();
         video.collection = patch.collection.unwrap_or(video.collection);
         let home = video.collection;
         video.loans.retain(|loan| Some(loan.collection) != home);

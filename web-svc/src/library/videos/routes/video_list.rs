@@ -9,7 +9,7 @@ use triton_api::{
     local_time::zone_named,
     rest::{
         library::{self, FiltersQuery, VideoFilters},
-        video::{RelatedQuery, Video, VideoQuery, VideoSort, route},
+        video::{RelatedQuery, Video, VideoQuery, VideoSort, Visibility, route},
     },
 };
 use triton_http::{
@@ -40,7 +40,8 @@ const LIMIT_MAX: u32 = 100;
 /// unlisted and private videos that you own or edit, or everybody's if you are an administrator. Uploads in progress, and
 /// videos that have failed or are withheld, are listed only for the people who manage them.
 ///
-/// With both `mine=true` and `all=true`, administrators also get the videos from the time before accounts.
+/// With both `mine=true` and `all=true`, administrators also get the videos from the time before accounts. Without accounts,
+/// the person who has started the server always gets the private videos, too.
 ///
 /// `sort=title` compares numbers by their value, and letters by the alphabet of the first language in `Accept-Language`.
 #[utoipa::path(
@@ -132,6 +133,7 @@ pub(super) async fn related(
 /// The filters and the order of a request. `None` if no video can match.
 async fn listing_of(app: &Library, caller: &Identity, query: &VideoQuery) -> Result<Option<VideoListing>, ApiError> {
     let sort = query.sort.unwrap_or_default();
+    let hides_unlisted = is_without_accounts(caller) && !(query.all || query.mine || query.deleted);
     let mut listing = VideoListing {
         viewer: viewer_of(caller, query)?,
         search: query.q.clone(),
@@ -144,6 +146,7 @@ async fn listing_of(app: &Library, caller: &Identity, query: &VideoQuery) -> Res
         tag: query.tag.clone(),
         state: query.state,
         visibility: query.visibility,
+        other_visibility_than: hides_unlisted.then_some(Visibility::Unlisted),
         captions: query.captions,
         ..VideoListing::default()
     };
@@ -172,7 +175,7 @@ fn viewer_of(caller: &Identity, query: &VideoQuery) -> Result<ListViewer, ApiErr
     if query.all && matches!(caller, Identity::Anonymous { needs_setup: true, .. }) {
         return Err(caller.refusal(""));
     }
-    let viewer = match list_viewer(caller, query.all || query.deleted) {
+    let viewer = match list_viewer(caller, query.all || query.deleted || is_without_accounts(caller)) {
         viewer if query.mine => {
             let person = caller.owner_id().ok_or_else(|| caller.refusal("Sign in to see your own videos."))?;
             owner_viewer(person, query.all && viewer == ListViewer::Administrator, query.inherited)
@@ -181,6 +184,11 @@ fn viewer_of(caller: &Identity, query: &VideoQuery) -> Result<ListViewer, ApiErr
         viewer => viewer,
     };
     Ok(viewer)
+}
+
+/// Returns true for the person who has started a server without accounts. All its private videos are theirs.
+fn is_without_accounts(caller: &Identity) -> bool {
+    matches!(caller, Identity::Operator { is_signed: false })
 }
 
 /// The place of a video in the order of a list. The video need not pass the list's filters, because it may have changed.

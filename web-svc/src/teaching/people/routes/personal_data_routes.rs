@@ -23,14 +23,11 @@ use triton_http::{
 };
 
 use crate::{
-    base::http::fair_permits::FairPermits,
+    base::http::{attachment::plain_name, fair_permits::FairPermits},
     library::{
         Library,
         access::{Administrator, Downloader},
-        playback::routes::{
-            zip_routes::answer,
-            zip_stream::{plain_name, zip_with_documents},
-        },
+        playback::routes::{zip_routes::answer, zip_stream::zip_with_documents},
     },
     teaching::{
         Teaching,
@@ -79,8 +76,7 @@ pub(super) async fn export(
     let downloader = Downloader::of_export(caller.clone(), identity_of(user));
     let mut videos = Vec::new();
     for video in app.store.videos_made_by(id).await? {
-        let permitted = downloader.permitted(&app, video).await?;
-        if permitted.is_some_and(|one| one.check_has_original().is_ok()) {
+        if downloader.permitted(&app, video).await?.is_some() {
             videos.push(video);
         }
     }
