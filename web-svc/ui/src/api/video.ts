@@ -119,11 +119,6 @@ export function attendanceOf({ id, attendance, loan, home, takes_attendance }: V
   return { report: `/api/v1/videos/${encodeURIComponent(id)}/attendance`, title: home?.title ?? null, owner: null };
 }
 
-/** Returns true if viewers can download a file that says where it was recorded. */
-export function revealsLocation(video: Video): boolean {
-  return video.allow_download && noticesOf(video).some(({ kind }) => kind === 'location');
-}
-
 /** Returns true for a hand-in that the class cannot watch yet. Only the people who manage it learn this. */
 export function isWaitingHandIn({ hand_in }: Pick<Video, 'hand_in'>): boolean {
   return hand_in?.released === false;

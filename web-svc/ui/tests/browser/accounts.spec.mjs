@@ -14,19 +14,17 @@ async function signOut(page) {
 }
 
 test('the first account protects an open installation', async ({ installation, openSession, request }) => {
-  const [video] = await installation.startWithShortVideos([{ visibility: 'public' }]);
+  const [video] = await installation.startWithShortVideos([{ visibility: 'private' }]);
   const session = await openSession();
   const { page } = session;
 
-  await test.step('the account also closes the earlier video', async () => {
+  await test.step('the earlier video stays private', async () => {
     await session.visit('/');
     await pickFromAccountMenu(page, 'Protect this site');
-    await expect(page.getByText('Visitors can watch 1 video without signing in.')).toBeVisible();
     await expect(heading(page, 'Protect this site')).toBeVisible();
     await session.picture('setup');
     await session.audit('setup');
-    await page.getByRole('radio', { name: /^Everyone(?! with)/ }).check();
-    await expect(page.getByLabel('Close the existing videos')).not.toBeChecked();
+    await expect(page.getByRole('radio', { name: /^Only the person who uploads/ })).toBeChecked();
     await page.getByRole('radio', { name: /^Everyone with an account/ }).check();
     await page.getByLabel('User name').fill(ADMIN.name);
     await passwordField(page).fill(ADMIN.password);

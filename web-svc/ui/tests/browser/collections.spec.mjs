@@ -270,7 +270,9 @@ test('a collection marks videos that reach further, and deleting it keeps them',
     await expect(heading(page, 'Last summer')).toBeVisible();
     await owner.picture('collections');
     await heading(page, 'Last summer').click();
-    const [download] = await Promise.all([page.waitForEvent('download'), pick(page, 'More', 'Download as ZIP')]);
+    await pick(page, 'More', 'Download as ZIP');
+    await owner.picture('download-zip');
+    const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: /^Best quality/ }).click()]);
     expect(download.suggestedFilename()).toMatch(/^Last.summer\.zip$/);
     await pick(page, 'More', 'Delete the collection');
     await button(page, 'Delete the collection').click();

@@ -34,20 +34,23 @@ test('a recording with two audio tracks and a location plays in each kind of bro
     await expect.poll(() => activeVariant(page)).toEqual({ language: 'fr', isSmallest: false });
   });
 
-  await test.step('the owner learns about the location, and turns downloads off and on', async () => {
-    const isAllowed = async () => (await session.send('GET', `/videos/${id}`)).allow_download;
+  await test.step('the owner learns about the location when offering the original, and takes the offer back', async () => {
+    const isOffered = async () => Boolean((await session.send('GET', `/videos/${id}`)).offer_original);
     const notice = page.getByText('The file says where it was recorded');
+    await page.getByRole('button', { name: 'Share', exact: true }).click();
+    await expect(page.getByLabel('Downloads')).toHaveValue('on');
+    await expect(notice).toHaveCount(0);
+    await page.getByLabel('Downloads').selectOption('Also the original file');
+    await expect(page.getByText('1 file says where it was recorded')).toBeVisible();
+    await expect.poll(isOffered).toBe(true);
+    await session.picture('download-field');
+    await page.keyboard.press('Escape');
     await expect(notice).toBeVisible();
     await session.picture('file-notice');
     await session.audit('a notice about the file');
-    await page.getByRole('button', { name: 'Turn downloads off' }).click();
+    await page.getByRole('button', { name: 'Stop offering the original' }).click();
     await expect(notice).toHaveCount(0);
-    await expect.poll(isAllowed).toBe(false);
-    await page.getByRole('button', { name: 'Share', exact: true }).click();
-    await page.getByRole('switch', { name: 'Viewers can download the original', checked: false }).click();
-    await expect(notice).toBeAttached();
-    await expect.poll(isAllowed).toBe(true);
-    await session.picture('download-switch');
+    await expect.poll(isOffered).toBe(false);
   });
 
   await test.step('a browser without Media Source plays HLS itself, from the time in the address', async () => {

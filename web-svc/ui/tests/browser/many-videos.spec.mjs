@@ -51,7 +51,7 @@ test('a selection of videos gets an audience, tags and a collection, with undo',
     await dialog.getByRole('combobox').click();
     await dialog.getByRole('option', { name: /^8b/ }).click();
     await expect(button(dialog, 'Remove 8b')).toBeVisible();
-    await dialog.getByLabel('Turn downloads off').check();
+    await dialog.getByLabel('Downloads').selectOption('Off');
     await button(dialog, 'Save').click();
     const undo = await holdUndo(page);
     await expectStored(teacher, audienceOf).toEqual(['private,8b', 'private,8b', 'public']);

@@ -117,7 +117,7 @@ test('a viewer sees a private video after it is shared with the class', async ({
 
   await test.step('the viewer can open the video, but not change it', async () => {
     await ada.page.reload();
-    await expect(ada.page.getByRole('link', { name: /Download/ })).toBeVisible();
+    await expect(ada.page.getByRole('button', { name: /Download/ })).toBeVisible();
     await button(ada.page, 'More').click();
     await expect(ada.page.getByRole('menuitem', { name: /^Copy link/ })).toBeVisible();
     await expect(ada.page.getByRole('menuitem', { name: 'Delete' })).toHaveCount(0);
@@ -135,7 +135,7 @@ test('after signing out, neither the back button nor another tab shows a private
     // The page asks for the health some seconds after it has loaded. Chromium does not keep a page that is reading an answer.
     const health = page.waitForResponse('**/api/v1/admin/health');
     await session.visit(`/v/${video}`);
-    await expect(page.getByRole('link', { name: /Download/ })).toBeVisible();
+    await expect(page.getByRole('button', { name: /Download/ })).toBeVisible();
     await (await health).finished();
     await page.evaluate(() => {
       sessionStorage.clear();

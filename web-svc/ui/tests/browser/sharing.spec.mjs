@@ -91,7 +91,7 @@ test('a guest link with a password plays without an account, ends, and works aga
     await untilLoaded(page);
     await playFrom(page, 0);
     await expectPlayer(page, 'playback for the guest', (now) => now.time_s > 0.3 && now.framesDecoded > 3);
-    await expect(page.getByRole('link', { name: 'Download' })).toHaveCount(0);
+    await expect(page.getByRole('button', { name: 'Download' })).toHaveCount(0);
   });
 
   await test.step('a time in the description jumps there', async () => {

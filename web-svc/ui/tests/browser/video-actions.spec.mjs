@@ -129,13 +129,16 @@ test('somebody finds a video, downloads it and deletes it', async ({ owner: { id
     await session.picture('library-search');
   });
 
-  await test.step('the original comes back byte for byte', async () => {
+  await test.step('the original comes back byte for byte, and the sound comes alone', async () => {
     await session.visit(`/v/${id}`);
-    const address = await page.getByRole('link', { name: /Download/ }).evaluate((link) => link.href);
-    const answer = await session.context.request.get(address);
-    await expect(answer).toBeOK();
-    const clip = await readFile(prepared('long.mp4'));
-    expect(clip.equals(await answer.body())).toBe(true);
+    async function download(name) {
+      await page.getByRole('button', { name: 'Download', exact: true }).click();
+      await session.picture('download');
+      return (await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name }).click()]))[0];
+    }
+    const original = await readFile(await (await download(/^Original file/)).path());
+    expect(original.equals(await readFile(prepared('long.mp4')))).toBe(true);
+    expect((await download(/^Sound only/)).suggestedFilename()).toMatch(/\.m4a$/);
   });
 
   await test.step('the deleted video is gone from the page and from the server', async () => {

@@ -2,6 +2,7 @@
 
 import { Globe, Link, Lock, Users, type IconNode } from 'lucide';
 import { m } from '../../paraglide/messages';
+import { session } from '../session.svelte';
 import type { SharedWith, Video, Visibility } from '../video';
 
 interface Audience {
@@ -14,7 +15,11 @@ export const AUDIENCES: Record<Visibility, Audience> = {
   public: { name: m.sharing_public, explanation: m.sharing_public_hint, icon: Globe },
   unlisted: { name: m.sharing_unlisted, explanation: m.sharing_unlisted_hint, icon: Link },
   internal: { name: m.sharing_internal, explanation: m.sharing_internal_hint, icon: Users },
-  private: { name: m.sharing_private, explanation: m.sharing_private_hint, icon: Lock },
+  private: {
+    name: () => (session.open ? m.sharing_only_me() : m.sharing_private()),
+    explanation: () => (session.open ? m.sharing_only_me_hint() : m.sharing_private_hint()),
+    icon: Lock,
+  },
 };
 
 /** The choice of people who can watch one video. It can be sent as a change of the video. */

@@ -12,6 +12,7 @@
   import TryAgain from '../../components/feedback/TryAgain.svelte';
   import ChoiceChip from '../../components/fields/ChoiceChip.svelte';
   import { videoEntries } from '../../library/actions/video-actions';
+  import ChannelReview from '../../library/channels/ChannelReview.svelte';
   import Upcoming from '../../library/channels/Upcoming.svelte';
   import CollectionCard from '../../library/collections/CollectionCard.svelte';
   import { m } from '../../paraglide/messages';
@@ -80,6 +81,7 @@
   <EmptyState title={m.channels_gone()} icon={UserX}><a class="button primary" href="/">{m.shell_go_home()}</a></EmptyState>
 {:else if channel}
   <ChannelHead {channel} onChange={show} />
+  <ChannelReview {channel} onAnswer={() => location.reload()} />
   <Upcoming streams={channel.upcoming ?? []} />
   {#if collections.length > 0}
     <CardRow title={m.collections_title()} count={collections.length}>

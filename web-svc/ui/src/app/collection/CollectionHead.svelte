@@ -22,6 +22,7 @@
   import { explain } from '../../api/problem';
   import { isAhead, isPlayable } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
+  import DownloadDialog from '../../video/details/DownloadDialog.svelte';
   import Menu, { type MenuEntry } from '../../components/menu/Menu.svelte';
   import { copyText } from '../../utilities/clipboard';
   import { formatMoment, formatRough } from '../../utilities/format';
@@ -60,7 +61,7 @@
   }
   const { collection, title, page, share }: Props = $props();
 
-  let dialog: 'edit' | 'copy' | 'deletion' | 'delete' | null = $state(null);
+  let dialog: 'edit' | 'copy' | 'download' | 'deletion' | 'delete' | null = $state(null);
   // The dialog's library is larger than this page, so it loads when somebody shares.
   let ShareCollection: (typeof import('../../library/collections/share/ShareCollection.svelte'))['default'] | null = $state.raw(null);
 
@@ -101,7 +102,7 @@
       add(pinned ? m.channels_unfollow() : m.channels_follow(), pinned ? BellOff : Bell, () => orExplain(() => follow(!pinned)));
     }
     if (session.isAdmin && !is_saved && !launch.token) add(m.channels_feature(), Star, () => feature('featured_collections', id));
-    if (download && !launch.token) found.push({ label: m.collections_download(), icon: Download, href: download, download: true });
+    if (download && !launch.token) add(m.collections_download(), Download, () => (dialog = 'download'));
     if (feed) add(m.collections_copy_feed(), Rss, () => copyFeed(feed));
     if (is_saved || !can_manage) return found;
     found.push({ label: m.statistics_title(), icon: ChartNoAxesColumn, href: statisticsPath('collection', id) });
@@ -214,6 +215,8 @@
   <CollectionForm {collection} onSave={(saved) => page.showShared(saved)} onClose={() => (dialog = null)} />
 {:else if dialog === 'copy'}
   <UseAgain {collection} onClose={() => (dialog = null)} />
+{:else if dialog === 'download' && collection.download}
+  <DownloadDialog address={collection.download} onClose={() => (dialog = null)} />
 {:else if dialog === 'deletion'}
   <DeletionForm {collection} onSave={(saved) => page.showShared(saved)} onClose={() => (dialog = null)} />
 {:else if dialog === 'delete'}

@@ -63,8 +63,6 @@ class Recorder {
   chooseCollection(collection: string | undefined): void {
     this.collection = collection;
     if (collection || this.isForLive) this.draft.becomePrivate();
-    // Without accounts, a private video could have no viewers.
-    if (!collection && this.isForLive && session.open) this.draft.details = { ...this.draft.details, visibility: 'unlisted' };
   }
 
   /** The device remembers the choice, except on a stream, which has its own setting. */

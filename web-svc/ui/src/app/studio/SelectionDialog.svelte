@@ -6,13 +6,14 @@
   import { untrack } from 'svelte';
   import { foldedName, type Sharee } from '../../api/accounts/accounts';
   import { audienceOf } from '../../api/library/audiences';
-  import { revealsLocation, type Video } from '../../api/video';
+  import type { Video } from '../../api/video';
   import Dialog from '../../components/Dialog.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import ListCheckbox from '../../components/fields/ListCheckbox.svelte';
   import TagsField from '../../components/fields/TagsField.svelte';
   import { Attempt } from '../../api/attempt.svelte';
   import { session } from '../../api/session.svelte';
+  import DownloadField, { downloadPatch, downloadsOf } from '../../library/sharing/DownloadField.svelte';
   import { m } from '../../paraglide/messages';
   import PickField from '../../video/audience/PickField.svelte';
   import Audience from '../../video/audience/Audience.svelte';
@@ -33,7 +34,8 @@
   const selected = untrack(() => videos);
   const count = selected.length;
   const formerAudience = commonAudience(selected);
-  const locatedCount = selected.filter(revealsLocation).length;
+  const allDownloads = [...new Set(selected.map(downloadsOf))];
+  const formerDownloads = allDownloads.length === 1 ? (allDownloads[0] ?? null) : null;
   const lentCount = selected.filter((video) => video.loans?.length).length;
   const hasTag = (video: Video, tag: string): boolean => video.tags.some((other) => foldedName(other) === foldedName(tag));
   const allTags = [...new Set(selected.flatMap((video) => video.tags))];
@@ -44,7 +46,7 @@
   const attempt = new Attempt();
   let open = $state(true);
   let audience = $state.raw(formerAudience);
-  let endsDownloads = $state(false);
+  let downloads = $state(formerDownloads);
   let tags = $state.raw(commonTags);
   let removedTags: string[] = $state([]);
   let owner: Sharee | null = $state.raw(null);
@@ -56,11 +58,11 @@
   async function save(): Promise<void> {
     const text = m.studio_changed({ count });
     if (part === 'audience') {
-      const allow_download = endsDownloads ? false : undefined;
+      const ofDownloads = downloads && downloads !== formerDownloads ? downloadPatch(downloads) : null;
       await changes.saveWithUndo(
         selected,
-        (video) => ({ ...audiencePatch(video, formerAudience, audience), allow_download }),
-        (video) => ({ ...audienceOf(video), allow_download: video.allow_download }),
+        (video) => ({ ...audiencePatch(video, formerAudience, audience), ...ofDownloads }),
+        (video) => ({ ...audienceOf(video), ...(ofDownloads && downloadPatch(downloadsOf(video))) }),
         text,
       );
     } else if (part === 'tags') {
@@ -94,10 +96,7 @@
       />
       {#if !audience.visibility}<p class="muted">{m.studio_mixed()}</p>{/if}
       {#if selected.some((video) => video.home)}<p class="muted">{m.studio_collection_adds()}</p>{/if}
-      {#if selected.some((video) => video.allow_download)}
-        <label class="check-row"><input class="check" type="checkbox" bind:checked={endsDownloads} />{m.watch_downloads_off()}</label>
-        {#if locatedCount > 0}<p class="muted">{m.sharing_locations({ count: locatedCount })}</p>{/if}
-      {/if}
+      <DownloadField videos={selected} bind:value={downloads} />
     {:else if part === 'tags'}
       <TagsField {tags} suggestions={knownTags} onChange={(next) => (tags = next)} />
       {#if partialTags.length > 0}

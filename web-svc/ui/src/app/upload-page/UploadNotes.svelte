@@ -1,9 +1,8 @@
 <script lang="ts">
-  import { Copy, Gauge, MapPin } from 'lucide';
-  import { changeVideo, deleteVideo, restoreVideo } from '../../api/client';
+  import { Copy, Gauge } from 'lucide';
+  import { deleteVideo, restoreVideo } from '../../api/client';
   import { explain } from '../../api/problem';
   import { session } from '../../api/session.svelte';
-  import { revealsLocation } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
   import { watchPath } from '../../utilities/routing/route';
   import { toaster } from '../../utilities/toast.svelte';
@@ -22,10 +21,6 @@
       toaster.show(explain(error).what);
     }
   }
-
-  function turnDownloadsOff(id: string): void {
-    changeVideo(id, { allow_download: false }, null).catch((error) => toaster.show(explain(error).what));
-  }
 </script>
 
 {#if item.wasThere}
@@ -42,14 +37,6 @@
     <span>{m.collect_duplicate()}</span>
     <a href={watchPath(item.duplicateOf)}>{m.collect_duplicate_show()}</a>
     <button class="link-button" type="button" onclick={() => void deleteCopy(item, id)}>{m.collect_duplicate_delete()}</button>
-  </p>
-{/if}
-{#if item.video && revealsLocation(item.latest ?? item.video)}
-  {const { id } = $derived(item.video)}
-  <p class="note">
-    <Icon icon={MapPin} small />
-    <span>{m.sharing_download_location()}</span>
-    <button class="link-button" type="button" onclick={() => turnDownloadsOff(id)}>{m.watch_downloads_off()}</button>
   </p>
 {/if}
 {#if item.hasMetProxyLimit && session.isAdmin}

@@ -5,8 +5,6 @@ import { changeVideo } from '../../api/client';
 import { explain, noAnswer, statusOf, type Explanation } from '../../api/problem';
 import { tagsOf, type Video, type VideoPatch, type Visibility } from '../../api/video';
 import { launch } from '../../utilities/routing/launch';
-import { session } from '../../api/session.svelte';
-import { readChoice, saveChoice } from '../../utilities/storage';
 import { site } from '../../components/branding/site.svelte';
 import { isWorthRetrying } from '../../video/file-sender/upload-request';
 import { connection } from '../../api/offline/connection.svelte';
@@ -27,19 +25,9 @@ const RETRY_MS = 3_000;
 /** One change can concern thousands of selected videos. */
 const inOrder = oneAtATime();
 
-/** Contains the person's id, because people share computers. */
-const lastVisibilityKey = (): string => `visibility ${session.user?.id ?? ''}`;
-
-/** New videos get the audience that the site has for them, or else the one that the person chose last. */
-export function startingVisibility(): Visibility {
-  // In a launch, the course decides who can watch.
-  if (launch.token) return 'private';
-  if (site.current.default_visibility) return site.current.default_visibility;
-  const last = readChoice(lastVisibilityKey());
-  if (last === 'public' || last === 'unlisted') return last;
-  // The other audiences need accounts.
-  if (session.open) return 'public';
-  return last === 'private' ? last : 'internal';
+/** New videos are private, unless the site has another audience for them. In a launch, the course decides who can watch. */
+function startingVisibility(): Visibility {
+  return launch.token ? 'private' : (site.current.default_visibility ?? 'private');
 }
 
 export class VideoDraft {
@@ -84,10 +72,9 @@ export class VideoDraft {
     const audience = audienceOf(video);
     this.#saved = { ...this.#saved, ...audience };
     this.details = { ...this.details, ...audience };
-    saveChoice(lastVisibilityKey(), audience.visibility);
   }
 
-  /** The video has entered a collection, where it starts as private. That is not the person's choice for later uploads. */
+  /** The video has entered a collection, where it starts as private. */
   becomePrivate(): void {
     const audience = { visibility: EMPTY.visibility, shared_with: EMPTY.shared_with };
     delete this.edits.visibility;
@@ -102,7 +89,7 @@ export class VideoDraft {
     this.#saved = { ...this.#saved, description: '', tags: EMPTY.tags, shared_with: EMPTY.shared_with };
   }
 
-  /** Unlike `change`, it neither saves nor decides the audience of later uploads. */
+  /** Unlike `change`, it does not save. */
   takeEdits(part: Partial<Details>): void {
     this.details = { ...this.details, ...part };
     this.edits = { ...this.edits, ...part };
@@ -110,7 +97,6 @@ export class VideoDraft {
 
   change(part: Partial<Details>): void {
     this.takeEdits(part);
-    if (part.visibility) saveChoice(lastVisibilityKey(), part.visibility);
     if (this.#id) this.#saveAfter(PAUSE_MS);
   }
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { Bookmark, BookmarkCheck, Captions, ChartNoAxesColumn, Clock, Download, Ellipsis, Flag, Info, Link, Pencil, Replace, Scissors, Share2, Star, Trash2 } from 'lucide';
+  import { Bookmark, BookmarkCheck, Captions, ChartNoAxesColumn, Clock, Ellipsis, Flag, Info, Link, Pencil, Replace, Scissors, Share2, Star, Trash2 } from 'lucide';
   import { AUDIENCES } from '../../api/library/audiences';
   import { restoreVideo } from '../../api/client';
   import { attendanceOf, authorOf, canBeCut, isAhead, isGrowing, noticesOf, pendingEdit, shownDateOf, tagsOf, type Video } from '../../api/video';
@@ -7,6 +7,7 @@
   import ChannelLine from '../../library/channels/ChannelLine.svelte';
   import Clamp from '../../components/Clamp.svelte';
   import Icon from '../../components/Icon.svelte';
+  import DownloadButton from '../../video/details/DownloadButton.svelte';
   import Menu, { type MenuEntry } from '../../components/menu/Menu.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
@@ -77,7 +78,6 @@
       ...(canBeCut(video) ? [{ label: m.cut_title(), icon: Scissors, href: cutPath(video.id) }] : []),
       ...(video.live ? [] : [{ label: m.replace_choose(), icon: Replace, href: `${editPath(video.id)}#file` }]),
       { label: m.watch_captions(), icon: Captions, href: `${editPath(video.id)}#captions` },
-      ...(video.cuts && video.files && !launch.token ? [{ label: m.cut_download_original(), icon: Download, href: video.files.original, download: true }] : []),
       { label: m.statistics_title(), icon: ChartNoAxesColumn, href: statisticsPath('video', video.id) },
       { label: m.watch_technical(), icon: Info, onSelect: () => void showDetails() },
       'line',
@@ -169,9 +169,7 @@
           <Icon icon={video.saved ? BookmarkCheck : Bookmark} />{video.saved ? m.collections_saved() : m.collections_save()}
         </button>
       {/if}
-      {#if video.download}
-        <a class="button" href={video.download} download><Icon icon={Download} />{m.watch_download()}</a>
-      {/if}
+      <DownloadButton source={video} />
       {#if entries.length > 0}<Menu label={m.watch_more()} class="button" {entries}><Icon icon={Ellipsis} />{m.watch_more()}</Menu>{/if}
     </div>
   </div>

@@ -74,8 +74,7 @@
       listed: draft.listed,
     };
     if (assignment) return changeHandInLink(collection.id, assignment.id, details);
-    // Files from phones often contain a location.
-    return addHandInLink(collection.id, { ...details, allow_download: false });
+    return addHandInLink(collection.id, details);
   }
 
   function submit(event: SubmitEvent): void {

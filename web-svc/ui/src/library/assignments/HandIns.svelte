@@ -2,7 +2,7 @@
 <script lang="ts">
   import { Eye, MessageSquareText } from 'lucide';
   import { listHandIns, type Collection, type HandInLink } from '../../api/library/collections';
-  import { isWaitingHandIn, revealsLocation, type Video } from '../../api/video';
+  import { isWaitingHandIn, type Video } from '../../api/video';
   import { videoEntries, type CardList } from '../actions/video-actions';
   import VideoCard from '../../video/cards/VideoCard.svelte';
   import { entryActions, release } from '../collections/entry-actions';
@@ -31,7 +31,6 @@
   const videos = $derived((answer.value ?? []).filter(belongsHere));
   // A recovered hand-in is withheld for another reason, and somebody has to check it by itself.
   const waiting = $derived(videos.filter((video) => video.audience?.withheld === 'hand-in' && video.collection === collection.id));
-  const located = $derived(waiting.filter(revealsLocation));
   const first = $derived(waiting[0] ?? videos[0]);
 
   const cardList: CardList = $derived({
@@ -66,10 +65,7 @@
       {/if}
     </div>
     {#if waiting.length > 0}
-      <p class="muted">
-        {m.desk_show_all_hint({ who: whoCanWatch(collection) })}
-        {#if located.length > 0}<br />{m.sharing_locations({ count: located.length })}{/if}
-      </p>
+      <p class="muted">{m.desk_show_all_hint({ who: whoCanWatch(collection) })}</p>
     {/if}
     {#if releasing.error}<Notice error={releasing.error} />{/if}
     <ul class="grid">

@@ -30,6 +30,7 @@
   let name = $state(first?.name ?? '');
   let typedHandle: string | null = $state(first?.handle ?? null);
   let about = $state(first?.about ?? '');
+  let showsEarlierWork = $state(false);
   /** Undefined while the picture stays as it is. */
   let file: File | null | undefined = $state.raw();
   let fileInput: HTMLInputElement | undefined = $state();
@@ -48,7 +49,7 @@
   });
 
   async function save(): Promise<void> {
-    let saved = await saveChannel(user.id, { handle, name, about: about.trim() });
+    let saved = await saveChannel(user.id, { handle, name, about: about.trim(), earlier_work: first ? undefined : showsEarlierWork });
     // The channel exists now, even if its picture is refused.
     ownChannel.current = saved;
     if (file !== undefined) saved = await changeChannelPicture(user.id, file);
@@ -65,7 +66,7 @@
 
 <Dialog title={first ? m.channels_edit() : m.channels_create()} bind:open>
   <form {id} class="form" onsubmit={submit}>
-    <p class="muted">{m.channels_is_public()}</p>
+    <p class="muted">{m.channels_public_hint()}</p>
     <label class="field">
       {m.channels_name()}
       <input class="input" required pattern=".*\S.*" maxlength={NAME_CHARS_MAX} data-focus bind:value={name} />
@@ -105,6 +106,9 @@
         onchange={() => (file = fileInput?.files?.[0] ?? file)}
       />
     </div>
+    {#if !first}
+      <label class="check-row"><input class="check" type="checkbox" bind:checked={showsEarlierWork} />{m.channels_earlier()}</label>
+    {/if}
     {#if saving.error}<Notice error={saving.error} />{/if}
   </form>
   {#snippet footer()}

@@ -11,6 +11,7 @@
   import { navigation } from '../../utilities/routing/navigation.svelte';
   import { channelPath } from '../../utilities/routing/route';
   import ChannelForm from './ChannelForm.svelte';
+  import ChannelReview from './ChannelReview.svelte';
   import { ownChannel } from './own-channel.svelte';
 
   const { user }: { user: User } = $props();
@@ -33,6 +34,7 @@
     <h2>{m.channels_yours()}</h2>
     <p class="muted">{channel && !site.current.allow_channels ? m.channels_are_off() : m.channels_yours_hint()}</p>
     {#if attempt.error}<Notice error={attempt.error} />{/if}
+    {#if channel}<ChannelReview {channel} />{/if}
     <div>
       {#if !channel}
         <button class="button" type="button" disabled={channel === undefined} onclick={() => (isCreating = true)}>

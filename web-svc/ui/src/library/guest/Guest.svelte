@@ -1,10 +1,8 @@
 <script lang="ts">
-  import { Download } from 'lucide';
   import { isPlayable } from '../../api/video';
   import Clamp from '../../components/Clamp.svelte';
-  import Icon from '../../components/Icon.svelte';
+  import DownloadButton from '../../video/details/DownloadButton.svelte';
   import { formatDate } from '../../utilities/format';
-  import { followRenewed } from '../../utilities/routing/navigation.svelte';
   import { m } from '../../paraglide/messages';
   import { linkedStart_s } from '../../video/details/resume-point';
   import LazyPlayer from '../../video/player/LazyPlayer.svelte';
@@ -55,11 +53,7 @@
           <Progress {video} />
           <CaptionProgress {video} />
         </div>
-        {#if video.download}
-          <a class="button" href={video.download} download onclick={(event) => void followRenewed(event, () => guest.renew())}>
-            <Icon icon={Download} />{m.guest_download()}
-          </a>
-        {/if}
+        <DownloadButton source={video} renew={() => guest.renew()} />
       </div>
       {#if video.slide_count}<SlideStrip {video} {player} />{/if}
       {#if video.description}<Description {video} onTime={(time_s) => player.playFrom(time_s)} />{/if}
@@ -93,7 +87,7 @@
   }
 
   @media (max-width: 39.99rem) {
-    .about .button {
+    .about :global(.button) {
       flex: 1 0 100%;
     }
   }

@@ -1,10 +1,9 @@
 <script lang="ts">
-  import { Download } from 'lucide';
   import { untrack } from 'svelte';
   import Thumbnail from '../../video/cards/Thumbnail.svelte';
-  import Icon from '../../components/Icon.svelte';
+  import DownloadButton from '../../video/details/DownloadButton.svelte';
   import { formatDate, formatVideoDate } from '../../utilities/format';
-  import { followRenewed, navigation } from '../../utilities/routing/navigation.svelte';
+  import { navigation } from '../../utilities/routing/navigation.svelte';
   import { guestCollectionPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import { pageTitle, site } from '../../components/branding/site.svelte';
@@ -39,7 +38,7 @@
 
 <LinkGate guest={playlist} lockedTitle={m.guest_locked_collection()}>
   {#if shared}
-    {const { title, description, video_count, download } = $derived(shared.collection)}
+    {const { title, description, video_count } = $derived(shared.collection)}
     <div class="playlist">
       <header>
         <div>
@@ -50,11 +49,7 @@
             {#if shared.link_expires_at}{m.guest_until({ date: formatDate(shared.link_expires_at) })}{/if}
           </p>
         </div>
-        {#if download}
-          <a class="button" href={download} download onclick={(event) => void followRenewed(event, () => playlist.renew())}>
-            <Icon icon={Download} />{m.guest_download_all()}
-          </a>
-        {/if}
+        <DownloadButton source={shared.collection} renew={() => playlist.renew()} />
       </header>
       <div>
         {#if playlist.current}

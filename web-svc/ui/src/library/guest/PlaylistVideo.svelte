@@ -1,8 +1,6 @@
 <script lang="ts">
-  import { Download } from 'lucide';
   import { isPlayable, type Video } from '../../api/video';
-  import Icon from '../../components/Icon.svelte';
-  import { followRenewed } from '../../utilities/routing/navigation.svelte';
+  import DownloadButton from '../../video/details/DownloadButton.svelte';
   import { m } from '../../paraglide/messages';
   import LazyPlayer from '../../video/player/LazyPlayer.svelte';
   import { PlayerState } from '../../video/player/player-state.svelte';
@@ -46,11 +44,7 @@
       {m.guest_position({ position: playlist.index + 1, count: playlist.content?.collection.video_count ?? 0 })}
     </p>
   </div>
-  {#if video.download}
-    <a class="button" href={video.download} download onclick={(event) => void followRenewed(event, () => playlist.renew())}>
-      <Icon icon={Download} />{m.guest_download()}
-    </a>
-  {/if}
+  <DownloadButton source={video} renew={() => playlist.renew()} />
 </div>
 {#if video.slide_count}<SlideStrip {video} {player} />{/if}
 {#if video.description}<Description {video} onTime={(time_s) => player.playFrom(time_s)} />{/if}

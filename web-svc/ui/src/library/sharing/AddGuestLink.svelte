@@ -14,11 +14,13 @@
     links: Pick<ShareLinks, 'add'>;
     /** False if the video's downloads are off. */
     allowsDownload: boolean;
+    /** True if everybody can watch without a link. A password would protect nothing. */
+    isOpen: boolean;
     onAdd?(link: ShareLink): void;
     /** A further field. */
     children?: Snippet;
   }
-  const { links, allowsDownload, onAdd, children }: Props = $props();
+  const { links, allowsDownload, isOpen, onAdd, children }: Props = $props();
 
   const attempt = new Attempt();
   let name = $state('');
@@ -58,14 +60,14 @@
       <option value={0}>{m.sharing_ends_never()}</option>
     </select>
   </label>
+  <!-- A typed password stays, so that the server refuses the link instead of making one without it. -->
   <label class="field">
     {m.sharing_link_password()}
-    <input class="input" autocomplete="off" autocapitalize="none" spellcheck="false" bind:value={password} />
+    <input class="input" autocomplete="off" autocapitalize="none" spellcheck="false" disabled={isOpen && !password} bind:value={password} />
   </label>
   {@render children?.()}
   {#if allowsDownload}
     <label class="check-row"><input class="check" type="checkbox" bind:checked={download} />{m.sharing_link_download()}</label>
-    {#if download}<div class="notice warning" role="status"><div>{m.sharing_link_location()}</div></div>{/if}
   {/if}
   {#if attempt.error}<Notice error={attempt.error} />{/if}
   <div class="end">

@@ -7,7 +7,6 @@
   import Notice from '../../components/feedback/Notice.svelte';
   import Undo from '../../components/feedback/Undo.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { session } from '../../api/session.svelte';
   import TryAgain from '../../components/feedback/TryAgain.svelte';
   import { m } from '../../paraglide/messages';
   import AddGuestLink from './AddGuestLink.svelte';
@@ -32,8 +31,7 @@
   const ending = new Attempt();
   let newest: string | null = $state(null);
 
-  /** Without accounts, there are no private videos. */
-  const protectsNothing = $derived(isOpenToAll(changes.current.visibility) && !session.open);
+  const protectsNothing = $derived(isOpenToAll(changes.current.visibility));
 
   onMount(load);
 
@@ -54,7 +52,7 @@
   }
 </script>
 
-{#if isHomeOpen && !session.open}
+{#if isHomeOpen}
   <div class="notice"><div>{m.sharing_links_open_home()}</div></div>
 {:else if protectsNothing}
   <div class="notice">
@@ -90,7 +88,7 @@
   </ul>
 {/if}
 {#if ending.error}<Notice error={ending.error} />{/if}
-{#if mayAdd}<AddGuestLink {links} {allowsDownload} onAdd={showNewest} />{/if}
+{#if mayAdd}<AddGuestLink {links} {allowsDownload} isOpen={isHomeOpen || protectsNothing} onAdd={showNewest} />{/if}
 
 <style>
   ul {

@@ -4,13 +4,15 @@
   import type { Video } from '../../api/video';
   import { embedCode, isOpenToAll, linkRequests } from '../../api/library/share-urls';
   import VideoLoans from './VideoLoans.svelte';
+  import { Attempt } from '../../api/attempt.svelte';
   import Dialog from '../../components/Dialog.svelte';
+  import Notice from '../../components/feedback/Notice.svelte';
   import Icon from '../../components/Icon.svelte';
   import { navigation } from '../../utilities/routing/navigation.svelte';
   import { collectionPath, watchPath } from '../../utilities/routing/route';
   import { m } from '../../paraglide/messages';
   import { AudienceChanges } from './audience-changes.svelte';
-  import DownloadSwitch from './DownloadSwitch.svelte';
+  import DownloadField, { downloadPatch, downloadsOf, type Downloads } from './DownloadField.svelte';
   import EmbedCode from './EmbedCode.svelte';
   import GuestLinks from './GuestLinks.svelte';
   import { hasEnded, isWithheld, widestVisibility } from '../../video/audience/reach';
@@ -35,7 +37,8 @@
   // svelte-ignore state_referenced_locally
   const links = new ShareLinks(linkRequests('videos', video.id), refresh);
   // svelte-ignore state_referenced_locally
-  let allowsDownload = $state(video.allow_download);
+  let downloads = $state(downloadsOf(video));
+  const savingDownloads = new Attempt();
   const { path } = navigation;
   let open = $state(true);
   let tab = $state('people');
@@ -54,6 +57,11 @@
     const fresh = (await getVideo(video.id, undefined, collection)).video;
     announce(fresh);
     show(fresh);
+  }
+
+  async function saveDownloads(chosen: Downloads): Promise<void> {
+    const isSaved = await savingDownloads.run(async () => show((await changeVideo(video.id, downloadPatch(chosen), null)).video));
+    if (!isSaved) downloads = downloadsOf(current);
   }
 
   function show(saved: Video): void {
@@ -91,7 +99,7 @@
 
 {#snippet more()}<VideoLoans video={current} onChange={refresh} />{/snippet}
 
-{#snippet guests()}<GuestLinks {links} {changes} {allowsDownload} {isHomeOpen} openText={m.sharing_links_open()} />{/snippet}
+{#snippet guests()}<GuestLinks {links} {changes} allowsDownload={current.allow_download} {isHomeOpen} openText={m.sharing_links_open()} />{/snippet}
 
 {#snippet embed()}
   <EmbedCode {isOpen} {links} hint={m.sharing_embed_hint()} closedHint={m.sharing_embed_closed()} codeFor={(token) => embedCode(location.origin, video, token)} />
@@ -99,7 +107,8 @@
 
 {#snippet foot()}
   <!-- In the body, a long list of people would push it out of sight. -->
-  {#if video.can_manage}<DownloadSwitch {video} bind:isAllowed={allowsDownload} onChange={(saved) => onChange?.(saved)} />{/if}
+  {#if video.can_manage}<DownloadField videos={[video]} bind:value={downloads} onChange={(chosen) => void saveDownloads(chosen)} />{/if}
+  {#if savingDownloads.error}<Notice error={savingDownloads.error} />{/if}
   <ShareFoot
     title={video.title}
     duration_ms={video.duration_ms}

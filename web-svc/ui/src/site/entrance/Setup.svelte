@@ -14,29 +14,15 @@
   import DefaultAudience from '../settings/DefaultAudience.svelte';
   import Entrance from './Entrance.svelte';
   import { focusFirstEmpty } from '../../components/fields/focus-first-empty';
-  import { closeOpenVideos, countOpenVideos } from './open-videos';
   import picture from './pictures/dawn.webp';
 
   const attempt = new Attempt();
   let token = $state(setupToken(location.hash));
   let name = $state('');
   let password = $state('');
-  /** Undefined while the page counts, and null if the number is unknown. */
-  let openCount = $state<number | null>();
-  let audience = $state<Visibility>(site.current.default_visibility === 'internal' ? 'internal' : 'private');
-  /** Somebody who chooses a public site wants to keep its videos public. */
-  let closesVideos = $derived(audience !== 'public');
-  /** The work that follows the creation of the account. It can be repeated after a failure. */
-  let step = $state<'audience' | 'videos'>();
-
-  const { needsSetup, open } = $derived(session);
-
-  $effect(() => {
-    if (!needsSetup) return;
-    // With a setup token, the visitor cannot list unlisted videos.
-    if (open) void countOpenVideos().catch(() => null).then((count) => (openCount = count));
-    else openCount = null;
-  });
+  let audience = $state<Visibility>(site.current.default_visibility ?? 'private');
+  /** The audience is saved after the account, and that step can be repeated after a failure. */
+  let hasAccount = $state(false);
 
   async function submit(event: Event): Promise<void> {
     event.preventDefault();
@@ -45,12 +31,8 @@
   }
 
   async function protect(): Promise<void> {
-    if (!step) await session.setUp(name.trim(), password, token);
-    if (closesVideos && openCount !== 0 && step !== 'audience') {
-      step = 'videos';
-      await closeOpenVideos();
-    }
-    step = 'audience';
+    if (!hasAccount) await session.setUp(name.trim(), password, token);
+    hasAccount = true;
     site.show(await changeSite({ default_visibility: audience }));
   }
 </script>
@@ -58,10 +40,8 @@
 <svelte:head><title>{pageTitle(session.open ? m.shell_protect() : m.account_welcome())}</title></svelte:head>
 <svelte:window onhashchange={() => (token = setupToken(location.hash))} />
 
-{#if step}
-  {const failed = $derived(step === 'videos' ? m.account_closing_failed() : m.site_setup_failed())}
-  {const running = $derived(step === 'videos' ? m.account_closing() : m.site_setup_saving())}
-  <Entrance title={m.shell_protect()} hint={attempt.error ? failed : running} {picture}>
+{#if hasAccount}
+  <Entrance title={m.shell_protect()} hint={attempt.error ? m.site_setup_failed() : m.site_setup_saving()} {picture}>
     {#if attempt.error}
       <Notice error={attempt.error} />
       <button class="button primary" type="button" onclick={submit}>{m.shell_try_again()}</button>
@@ -84,20 +64,7 @@
       <UserNameField bind:value={name} />
       <PasswordField label={m.account_password()} isNew bind:value={password} />
       <DefaultAudience value={audience} onChange={(chosen) => (audience = chosen)} isSetup />
-      {#if openCount !== undefined && openCount !== 0}
-        <div>
-          {#if openCount}<p>{m.account_open_videos({ count: openCount })}</p>{/if}
-          <label class="check-row"><input class="check" type="checkbox" bind:checked={closesVideos} />{m.account_close_videos()}</label>
-          <p class="muted">{m.account_close_videos_hint()}</p>
-        </div>
-      {/if}
-      <button class="button primary" type="submit" disabled={attempt.busy || openCount === undefined}>{m.people_create_account()}</button>
+      <button class="button primary" type="submit" disabled={attempt.busy}>{m.people_create_account()}</button>
     </form>
   </Entrance>
 {/if}
-
-<style>
-  .check-row {
-    margin-block: var(--space-2);
-  }
-</style>

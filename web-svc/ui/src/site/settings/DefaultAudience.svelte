@@ -1,5 +1,4 @@
 <script lang="ts">
-  import { History } from 'lucide';
   import { AUDIENCES } from '../../api/library/audiences';
   import type { Visibility } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
@@ -8,36 +7,33 @@
   import { site } from '../../components/branding/site.svelte';
 
   interface Props {
-    /** Null if the site has no audience for new uploads. */
+    /** Null stands for `private`. */
     value: Visibility | null;
-    onChange: (value: Visibility | null) => void;
+    onChange: (value: Visibility) => void;
     /** True while the site gets its first account. */
     isSetup?: boolean;
   }
   const { value, onChange, isSetup = false }: Props = $props();
 
-  const UNSET = { name: m.site_audience_unset, explanation: m.site_audience_unset_hint, icon: History };
-  const AT_SETUP: Visibility[] = ['internal', 'private', 'public'];
-
   const group = $props.id();
-  // Without accounts, the other two mean nothing. One that was chosen earlier stays visible.
+  // Without accounts, `internal` means nothing. If it was chosen earlier, it stays visible.
   const isOffered = (choice: Visibility): boolean =>
-    !session.open || ['public', 'unlisted', site.current.default_visibility].includes(choice);
-  const choices = $derived(isSetup ? AT_SETUP : [null, ...(Object.keys(AUDIENCES) as Visibility[]).filter(isOffered)]);
+    isSetup || !session.open || choice !== 'internal' || choice === site.current.default_visibility;
+  const choices = $derived((Object.keys(AUDIENCES) as Visibility[]).filter(isOffered));
 </script>
 
 <fieldset class="field">
   <legend>{m.site_audience()}</legend>
   <div class="choices">
     {#each choices as choice (choice)}
-      {const { icon, name, explanation } = $derived(choice ? AUDIENCES[choice] : UNSET)}
+      {const { icon, name, explanation } = $derived(AUDIENCES[choice])}
       <label class="choice">
         <Icon {icon} />
         <span>
           <strong>{choice === 'private' ? m.site_audience_private() : name()}</strong>
           <span class="hint">{choice === 'private' ? m.site_audience_private_hint() : explanation()}</span>
         </span>
-        <input class="check" type="radio" name={group} checked={choice === value} onchange={() => onChange(choice)} />
+        <input class="check" type="radio" name={group} checked={choice === (value ?? 'private')} onchange={() => onChange(choice)} />
       </label>
     {/each}
   </div>

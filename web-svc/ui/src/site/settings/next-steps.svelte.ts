@@ -2,7 +2,6 @@
 
 import { api, bodyOf } from '../../api/operations';
 import type { components } from '../../api/schema';
-import { site } from '../../components/branding/site.svelte';
 import { m } from '../../paraglide/messages';
 
 type States = components['schemas']['NextSteps'];
@@ -35,13 +34,10 @@ export async function loadSteps(): Promise<void> {
 export function currentSteps(): Step[] {
   if (!states) return [];
   const known = withOwnAddress(states, location);
-  const steps = STEPS.map(([key, guide, name, toDo, trouble = toDo]): Step => {
+  return STEPS.map(([key, guide, name, toDo, trouble = toDo]): Step => {
     const state = known[key];
     return { state, guide, name: name(), hint: state === 'to-do' ? toDo() : trouble() };
   });
-  // The setup page asks for it, but the first account can also come from a shell.
-  const audience: Step = { state: 'to-do', guide: 'use/site', name: m.site_step_audience(), hint: m.site_step_audience_to_do() };
-  return site.current.default_visibility ? steps : [audience, ...steps];
 }
 
 /** The server may not know of a proxy in front of it, but the address of this page shows one. */

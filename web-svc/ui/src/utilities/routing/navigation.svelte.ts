@@ -1,6 +1,5 @@
 /** Client-side navigation over the history API. */
 
-import { tick } from 'svelte';
 import { inCourse, withLaunch } from './launch';
 import { parseRoute, searchPath, type Route } from './route';
 import { scrollWhenPossible } from './scroll';
@@ -160,17 +159,6 @@ export const navigation = new Navigation();
 /** Returns the text field that has the focus. The page must not take it away. */
 export function focusedField(): HTMLInputElement | HTMLTextAreaElement | null {
   return document.activeElement?.closest<HTMLInputElement | HTMLTextAreaElement>('textarea, input:not([type=checkbox])') ?? null;
-}
-
-/** For a link to media, whose address may have expired: follows it after `renew`. */
-export async function followRenewed(event: MouseEvent, renew: () => Promise<unknown>): Promise<void> {
-  // Let the browser follow the click that this function makes below.
-  if (!event.isTrusted) return;
-  event.preventDefault();
-  const link = event.currentTarget as HTMLAnchorElement;
-  await renew();
-  await tick();
-  if (link.isConnected) link.click();
 }
 
 /** For the document: follows plain clicks on links to our own pages without a reload. */

@@ -24,8 +24,8 @@
   const { value, onChange, owner = null, folds = false, home = null }: Props = $props();
 
   const group = $props.id();
-  // Without accounts, the other two mean nothing; one that was chosen earlier stays visible.
-  const withoutAccounts: Visibility[] = ['public', 'unlisted'];
+  // Without accounts, `internal` means nothing. If it was chosen earlier, it stays visible.
+  const withoutAccounts: Visibility[] = ['public', 'unlisted', 'private'];
   // svelte-ignore state_referenced_locally
   const before = value.visibility;
   const all = Object.keys(AUDIENCES) as Visibility[];

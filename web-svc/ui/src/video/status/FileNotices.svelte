@@ -19,6 +19,7 @@
 
   const TEXTS: Record<string, ((inputs: { time: string }) => string) | undefined> = {
     location: m.watch_notice_location,
+    'password-bypassed': m.watch_notice_password_bypassed,
     'picture-subtitles': m.watch_notice_picture_subtitles,
     'unreadable-subtitles': m.watch_notice_unreadable_subtitles,
     'broadcast-captions': m.watch_notice_broadcast_captions,
@@ -43,13 +44,12 @@
   };
 
   const attempt = new Attempt();
-  let allowsDownload = $derived(video.allow_download);
   let latest = $derived(video);
   // Only the original has the location. The page has one text for all notices of a kind.
   const notices = $derived(
     new Map(
       noticesOf(latest)
-        .filter(({ kind }) => kind !== 'location' || allowsDownload)
+        .filter(({ kind }) => kind !== 'location' || (latest.allow_download && latest.offer_original))
         .map((notice) => [notice.kind, notice]),
     ),
   );
@@ -67,11 +67,10 @@
     onChange?.(latest);
   }
 
-  async function turnDownloadsOff(): Promise<void> {
-    const changed = await changeVideo(video.id, { allow_download: false }, null);
-    allowsDownload = false;
-    tell(m.watch_told_downloads_off());
-    onChange?.(changed.video);
+  async function withdrawOriginal(): Promise<void> {
+    latest = (await changeVideo(video.id, { offer_original: false }, null)).video;
+    tell(m.watch_told_original_withdrawn());
+    onChange?.(latest);
   }
 
   async function release(): Promise<void> {
@@ -84,15 +83,20 @@
 {#if notices.size > 0}
   <ul aria-label={m.watch_notices()}>
     {#each notices as [kind, { message, at_ms }] (kind)}
-      <li class={['notice', { warning: ['location', 'recovered', 'failed-edit', 'missed-file', 'stopped'].includes(kind) }]}>
+      <li
+        class={[
+          'notice',
+          { warning: ['location', 'password-bypassed', 'recovered', 'failed-edit', 'missed-file', 'stopped'].includes(kind) },
+        ]}
+      >
         <Icon icon={kind === 'location' ? MapPin : Info} />
         <div>
           {#if kind === 'stopped'}<StopReason id={video.id} {message} />{:else}{TEXTS[kind]?.({ time: formatDuration(at_ms) }) ??
               message}{/if}
         </div>
         {#if kind === 'location'}
-          <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(turnDownloadsOff)}>
-            {m.watch_downloads_off()}
+          <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(withdrawOriginal)}>
+            {m.watch_withdraw_original()}
           </button>
         {:else if (kind === lastMended || kind === 'sound-as-recorded') && pendingEdit(video) !== 'file'}
           <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(changeSound)}>

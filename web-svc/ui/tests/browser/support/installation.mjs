@@ -153,9 +153,10 @@ export class Installation {
     if (child.kill(signal)) await once(child, 'exit');
   }
 
-  /** Uploads a clip, and returns the response. */
+  /** Uploads a clip, and returns the response. Outside of a collection, it is public unless the fields say otherwise. */
   async upload(fields, clip = prepared('short.mp4')) {
     const body = new FormData();
+    if (!fields.collection) body.set('visibility', 'public');
     for (const [name, value] of Object.entries(fields)) body.set(name, value);
     body.set('file', new Blob([await readFile(clip)]), 'clip.mp4');
     return fetch(`${this.url}/api/v1/videos`, { method: 'POST', body });

@@ -72,7 +72,8 @@ export class Session {
   /** Uploads a clip through the API, and returns the id of its video. */
   async upload(fields, clip = prepared('short.mp4')) {
     const file = { name: 'clip.mp4', mimeType: 'video/mp4', buffer: await readFile(clip) };
-    return (await this.#call('/videos', { method: 'POST', multipart: { ...fields, file } })).id;
+    const audience = fields?.collection ? {} : { visibility: 'public' };
+    return (await this.#call('/videos', { method: 'POST', multipart: { ...audience, ...fields, file } })).id;
   }
 
   /** Waits until a video is ready, and returns it. */

@@ -91,7 +91,7 @@
       {#if link.instructions}<Instructions text={link.instructions} lines={12} />{/if}
       <div>
         <p class="muted">{link.owner ? m.hand_in_seen_by({ name: link.owner }) : m.hand_in_seen()}</p>
-        <p class="muted">{link.allow_download === false ? m.hand_in_downloads_off() : m.hand_in_downloads_on()}</p>
+        {#if link.allow_download}<p class="muted">{m.hand_in_can_download()}</p>{/if}
       </div>
     {:else}
       <h1 tabindex="-1" bind:this={heading}>{m.hand_in_title()}</h1>

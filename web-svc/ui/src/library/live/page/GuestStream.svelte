@@ -1,11 +1,9 @@
 <!-- The page behind a guest link of a stream. -->
 <script lang="ts">
-  import { Download } from 'lucide';
   import type { SharedStream } from '../../../api/library/streams';
-  import Icon from '../../../components/Icon.svelte';
+  import DownloadButton from '../../../video/details/DownloadButton.svelte';
   import LinkGate from '../../guest/LinkGate.svelte';
   import { formatDate } from '../../../utilities/format';
-  import { followRenewed } from '../../../utilities/routing/navigation.svelte';
   import { m } from '../../../paraglide/messages';
   import { pageTitle, site } from '../../../components/branding/site.svelte';
   import Room from './Room.svelte';
@@ -40,11 +38,7 @@
       onMissing={() => guest.renew()}
     >
       {#snippet actions()}
-        {#if video?.download}
-          <a class="button" href={video.download} download onclick={(event) => void followRenewed(event, () => guest.renew())}>
-            <Icon icon={Download} />{m.guest_download()}
-          </a>
-        {/if}
+        <DownloadButton source={video ?? {}} renew={() => guest.renew()} />
       {/snippet}
     </Room>
   {/if}

@@ -11,7 +11,6 @@
   import CollectionField from '../../actions/CollectionField.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { session } from '../../../api/session.svelte';
   import { m } from '../../../paraglide/messages';
   import Audience from '../../../video/audience/Audience.svelte';
 
@@ -28,8 +27,7 @@
   const loading = new Attempt();
   const saving = new Attempt();
   let title = $state(first?.title ?? '');
-  // Without accounts, nobody could watch a private stream.
-  let audience: AudienceChoice = $state.raw(audienceOf(first ?? { visibility: session.open ? 'unlisted' : 'private', shared_with: null }));
+  let audience: AudienceChoice = $state.raw(audienceOf(first ?? { visibility: 'private', shared_with: null }));
   let live_captions = $state(first?.live_captions ?? false);
   let low_latency = $state(first?.low_latency ?? false);
   let start = $state(first?.starts_at ?? null);
@@ -70,7 +68,7 @@
   <TimeField label={m.live_start_field()} hint={m.live_start_hint()} value={start} onChange={(time) => (start = time)} />
   <LiveCaptionsSwitch bind:checked={live_captions} />
   <ExplainedSwitch label={m.live_low_latency()} hint={m.live_low_latency_hint()} bind:checked={low_latency} />
-  {#if first}<p class="muted">{m.live_change_hint()}</p>{/if}
+  {#if first}<p class="muted">{m.live_narrowing_hint()}</p>{/if}
   {#if saving.error}<Notice error={saving.error} />{/if}
   <div class="form-buttons"><button class="button primary" type="submit" disabled={saving.busy || loading.busy}>{action}</button></div>
 </form>

@@ -7,7 +7,6 @@
   import CopyButton from '../../../components/fields/CopyButton.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { session } from '../../../api/session.svelte';
   import TryAgain from '../../../components/feedback/TryAgain.svelte';
   import { m } from '../../../paraglide/messages';
   import AddGuestLink from '../../sharing/AddGuestLink.svelte';
@@ -54,7 +53,7 @@
 
 <section class="panel" aria-label={m.sharing_links()}>
   <h2>{m.sharing_links()}</h2>
-  <p class="muted">{isOpenToAll(stream.visibility) && !session.open ? m.live_links_open() : m.sharing_links_hint()}</p>
+  <p class="muted">{isOpenToAll(stream.visibility) ? m.live_links_open() : m.sharing_links_hint()}</p>
   {#if attempt.error}
     <Notice error={attempt.error}>
       <TryAgain onLoad={load} />
@@ -79,7 +78,7 @@
       {/each}
     </ul>
   {/if}
-  <AddGuestLink links={{ add }} allowsDownload>
+  <AddGuestLink links={{ add }} allowsDownload isOpen={isOpenToAll(stream.visibility)}>
     <label class="field">
       {m.live_covers()}
       <select class="input" bind:value={all_broadcasts}>
