@@ -154,7 +154,7 @@ describe('one installation', () => {
   });
 });
 
-test('an LDAP name is one rule with --oidc-allow-claim, and --oidc-allow warns that it is three', async (context) => {
+test('an LDAP name is one rule with --oidc-allow-claim, and --oidc-allow refuses it', async (context) => {
   const site = await newSite(context);
   site.people = { anna: { groups: [STAFF] }, ben: { groups: ['board'] }, stranger: { ou: 'groups' } };
   await site.start(['--oidc-allow-claim', `groups=${STAFF}`, '--oidc-allow-claim', 'groups=board']);
@@ -163,9 +163,7 @@ test('an LDAP name is one rule with --oidc-allow-claim, and --oidc-allow warns t
   assert.equal(await site.browser().signIn('stranger'), '/login?problem=no-account');
   assert.doesNotMatch(site.log, /LDAP/);
 
-  await site.start(['--oidc-allow', `groups=${STAFF}`]);
-  await site.logged(/is 3 rules.*Use --oidc-allow-claim/);
-  await signedIn(site, 'stranger');
+  await assert.rejects(site.start(['--oidc-allow', `groups=${STAFF}`]), /one LDAP name.*use --oidc-allow-claim/);
 });
 
 test('Authentik works without the last slash of its issuer, and without a signing key', async (context) => {

@@ -34,7 +34,8 @@ def check_first_accounts(findings, anonymous, expected):
         frozen if frozen["name"] in ("private", "unlisted") else without({"visibility"}, frozen)
         for frozen in expected["videos"]
     ]
-    check_videos(findings, admin, {**expected, "videos": videos}, "first accounts")
+    searches = [{**search, "path": f"{search['path']}&all=true"} for search in expected["searches"]]
+    check_videos(findings, admin, {"videos": videos, "searches": searches}, "first accounts")
     for stranger in (anonymous, anonymous.signed_in(ben)):
         for frozen in videos:
             is_private = admin.json(f"/api/v1/videos/{frozen['id']}")["visibility"] == "private"
@@ -51,9 +52,6 @@ def check_addresses(findings, anonymous, expected, where):
     """Addresses that people have saved still work, and those that were closed stay closed."""
     for frozen in expected["videos"]:
         for path, status in frozen.get("without_credentials", {}).items():
-            # Before there were accounts, the media of a private video needed no permission.
-            if "people" not in expected and frozen["name"] == "private" and path.startswith("/media/"):
-                status = 404
             now = anonymous.status(path)
             findings.expect(now == status, f"{where}: video {frozen['name']}: {path} returned {status}, returns {now}")
 

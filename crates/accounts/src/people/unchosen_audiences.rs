@@ -16,7 +16,13 @@ pub(super) async fn close(accounts: &Accounts) -> Result<(), ApiError> {
         return Ok(());
     }
     let edit = |video: &mut VideoRecord| {
-        if video.visibility == Visibility::Public && !video.is_audience_chosen {
+        let is_default = match video.visibility {
+            Visibility::Public => true,
+            // Without accounts, their page began broadcasts like this.
+            Visibility::Unlisted => video.broadcast.is_some(),
+            _ => false,
+        };
+        if is_default && !video.is_audience_chosen {
             video.visibility = Visibility::Private;
         }
     };

@@ -30,7 +30,7 @@ pub mod route {
     pub const SHORTCUT: &str = "/api/v1/collections/{id}/videos/{video_id}";
     /// Pin or unpin a collection.
     pub const PIN: &str = "/api/v1/collections/{id}/pin";
-    /// The originals as a ZIP file.
+    /// The videos as a ZIP file.
     pub const DOWNLOAD: &str = "/api/v1/collections/{id}/download";
     /// The RSS feed.
     pub const FEED: &str = "/api/v1/collections/{id}/feed.xml";
@@ -171,7 +171,7 @@ pub struct Collection {
     /// The video that the caller has watched last. Lists of collections leave it null.
     #[schema(required)]
     pub last_watched: Option<VideoId>,
-    /// The path of a ZIP file with the originals. Null if the caller may download none, and in lists of collections.
+    /// The path of a ZIP file with the videos. Null if the caller may download none, and in lists of collections.
     #[schema(required)]
     pub download: Option<String>,
     /// The path of the RSS feed. Null unless the collection is public.

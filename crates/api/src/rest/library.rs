@@ -15,7 +15,7 @@ pub mod route {
     pub const OWN_VIDEOS: &str = "/api/v1/my-videos";
     /// The years and tags of the listed videos.
     pub const FILTERS: &str = "/api/v1/video-filters";
-    /// Several originals as a ZIP file.
+    /// Several videos as a ZIP file.
     pub const DOWNLOAD: &str = "/api/v1/download";
     /// Find the videos with a file, before it is uploaded.
     pub const FIND_FILE: &str = "/api/v1/duplicates";

@@ -68,9 +68,9 @@ codes! {
     VideoBeingEdited = "video-being-edited" in "POST links/{token}";
     /// Everybody can watch without a link, so its password would protect nothing.
     OpenToAll = "open-to-all" in "POST videos/{id}/links, POST collections/{id}/links, POST streams/{id}/links";
-    /// The video has waited for viewers, and is being encoded now.
+    /// The download needs a rendition that is still being encoded.
     BeingEncoded = "being-encoded" in "GET videos/{id}/download, GET videos/{id}/podcast/{file}, GET download, \
-        GET collections/{id}/download";
+        GET collections/{id}/download, GET users/{id}/export";
     /// The collection has its maximum number of videos.
     CollectionFull = "collection-full" in "POST videos, POST uploads, POST broadcasts, PATCH videos, \
         PATCH videos/{id}, POST collections/{id}/videos, POST collections/{id}/copy, POST lti/session/picks";

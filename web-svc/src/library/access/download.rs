@@ -11,11 +11,11 @@ use triton_accounts::{
     may, may_download, watching_ends_at,
 };
 use triton_api::{
-    CollectionId, LinkId, Refusal, UserId, VideoId,
+    CollectionId, LinkId, ProblemType, Refusal, UserId, VideoId,
     rest::{
         account::Scope,
         collection,
-        video::{DownloadQuality, Video},
+        video::{DownloadQuality, Video, VideoState},
     },
 };
 use triton_http::ApiError;
@@ -27,7 +27,10 @@ use super::{
 };
 use crate::library::{
     Library,
-    playback::download_choice::{Choice, Right, choices, choose},
+    playback::{
+        download_choice::{Choice, Right, choices, choose},
+        download_file::being_encoded,
+    },
 };
 
 /// No video reaches this access epoch. A download through a loan uses it, because the end of a loan does not raise the epoch
@@ -188,7 +191,13 @@ impl Downloader {
         if !has_link && !may_download(&caller, &video, &collections, app.now()) {
             return Ok(None);
         }
-        let Ok(choice) = self.choose(app, &caller, &video, &collections) else { return Ok(None) };
+        let is_coming = matches!(video.state, VideoState::Queued | VideoState::Processing) && !video.is_on_air();
+        let choice = match self.choose(app, &caller, &video, &collections) {
+            Ok(choice) => choice,
+            // A ZIP file without this video would look complete.
+            Err(refusal) if refusal.kind == ProblemType::Conflict && is_coming => return Err(being_encoded()),
+            Err(_) => return Ok(None),
+        };
         let knows_sender = may(&caller, Action::Manage, &video, home.as_ref(), app.now());
         let mut video = video;
         if let Some((person, hand_in)) = self.exported.as_ref().zip(video.hand_in.clone()) {

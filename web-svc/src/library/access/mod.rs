@@ -28,7 +28,7 @@ pub(crate) use self::{
     collection_access::{AuthorizedCollection, find_collection, no_collection, require_on_collection},
     download::{Downloader, collection_address, download_right},
     playable::{Freshness, GrantInPath, Playable, with_grants_in_paths},
-    video_view::{link_maker, media_prefix, tagged, view, view_through, view_with_link},
+    video_view::{media_prefix, tagged, view, view_through, view_with_link},
     watching::Watching,
 };
 use crate::library::{Library, videos::not_found};

@@ -17,7 +17,7 @@ use triton_api::{
     },
 };
 use triton_http::ApiError;
-use triton_metadata::store::{StoreError, Stored};
+use triton_metadata::store::Stored;
 use triton_records::{
     CollectionRecord, LinkRecord, People, VideoCollections, VideoRecord, api_view,
     audience::{Use, guests_download, of_video},
@@ -152,7 +152,8 @@ fn notices(record: &VideoRecord, collections: &VideoCollections, now: Timestamp)
             "People who have got access since you edited this video can watch it when the new version is ready.";
         add(kind::WAITING, message);
     }
-    let has_password = record.links.iter().any(|link| link.is_live(now) && link.password_hash.is_some());
+    let mut links = record.links.iter().chain(collections.home.iter().flat_map(|home| &home.links));
+    let has_password = links.any(|link| link.is_live(now) && link.password_hash.is_some());
     if has_password && is_open_to_all(of_video(record, collections.into()), now) {
         let message = "A guest link has a password, but everybody can watch this video without it. Make the video and its \
                        collections private, or end the link.";
@@ -176,11 +177,6 @@ pub(crate) async fn view_with_link(app: &Library, record: &VideoRecord, link: &L
     }
     video.download.take_if(|_| video.download_choices.is_empty());
     Ok(video)
-}
-
-/// The name of the person who created a link.
-pub(crate) async fn link_maker(app: &Library, link: &LinkRecord) -> Result<Option<String>, StoreError> {
-    channels::public_name(app, link.created_by).await
 }
 
 /// The beginning of the addresses of a video's media. Those of a restricted video contain a grant, which ends with the

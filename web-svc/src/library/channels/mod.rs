@@ -41,9 +41,14 @@ pub(crate) async fn name_of(app: &Library, owner: Option<UserId>) -> Result<Opti
     Ok(of_owner(app, owner).await?.map(|channel| channel.view()))
 }
 
-/// The name that visitors may read: that of the person's channel, or else the display name that was chosen for them.
-pub(crate) async fn public_name(app: &Library, person: Option<UserId>) -> Result<Option<String>, StoreError> {
-    if let Some(channel) = of_owner(app, person).await? {
+/// The name that visitors may read beside something that is in the channel of `channel_owner`. It is that of the person's channel
+/// only there, so that nobody learns that two names belong together. Elsewhere, it is the display name that was chosen for them.
+pub(crate) async fn public_name(
+    app: &Library,
+    person: Option<UserId>,
+    channel_owner: Option<UserId>,
+) -> Result<Option<String>, StoreError> {
+    if let Some(channel) = of_owner(app, person.filter(|_| person == channel_owner)).await? {
         return Ok(Some(channel.name));
     }
     let Some(person) = person else { return Ok(None) };

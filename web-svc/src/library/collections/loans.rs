@@ -12,7 +12,7 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::store::{AlikeLoans, LoanScope, StoreError};
-use triton_records::{CollectionRecord, LoanRecord, NoticeEntry, VideoRecord, audience};
+use triton_records::{CollectionRecord, LoanRecord, NoticeEntry, VideoRecord};
 
 use super::{entries, noted};
 use crate::{
@@ -60,10 +60,10 @@ async fn launch_with_links(app: &Library, caller: &Identity) -> Result<Option<La
     Ok(Some(launch))
 }
 
-/// The platform may hide the link to a video. In a copied course, only those need none that the whole original course had.
+/// The platform may hide the link to a video. A copied course gets only the original course's own uploads without a launch.
 fn needs_launch(launch: &Launch, video: &VideoRecord) -> bool {
-    let has_had_it = |course| audience::of_viewers(video, course).is_some() && !video.needs_launch_in(course);
-    launch.editor.is_some() || !launch.picked_in.is_some_and(has_had_it)
+    let is_own_upload = launch.picked_in.is_some() && launch.picked_in == video.collection;
+    launch.editor.is_some() || !is_own_upload
 }
 
 /// Lends videos that the caller manages. Returns those whose loans have changed. No existing loan loses viewers.

@@ -23,7 +23,7 @@ pub(super) async fn follow(
     after.has_changed = true;
     let Some(id) = after.video else { return Ok(Change::new()) };
     let video = Permit::<Manage>::managed_video(app, caller, id).await?;
-    let Some(running) = video.filter(|video| video.value.arriving().is_some()) else { return Ok(Change::new()) };
+    let Some(running) = video.filter(|video| video.value.is_on_air()) else { return Ok(Change::new()) };
     let mut video = running.value.clone();
     let limit = after.as_video(app.now());
     if is_wider(&before.as_video(app.now()), &limit) && is_wider(&video, &limit) {

@@ -73,7 +73,9 @@ pub(super) async fn read(
         None => (visit.choose(query.collection, query.own).await?, None),
     };
     let public_name = match visit.caller.user_id() {
-        Some(person) if visit.is_public(&discussion) => channels::public_name(visit.app, Some(person)).await?,
+        Some(person) if visit.is_public(&discussion) => {
+            channels::public_name(visit.app, Some(person), Some(person)).await?
+        }
         _ => None,
     };
     let head = CommentPage {

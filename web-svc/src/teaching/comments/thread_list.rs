@@ -129,7 +129,7 @@ async fn with_replies(
     if discussion.access == ThreadAccess::Public {
         for thread in &mut threads {
             for comment in thread.replies.iter_mut().chain([&mut thread.first]) {
-                public_name::apply(visit.app, comment).await?;
+                public_name::apply(visit.app, visit.video, comment).await?;
             }
         }
     }

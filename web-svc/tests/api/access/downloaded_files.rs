@@ -152,4 +152,10 @@ async fn viewers_get_no_file_before_the_video_is_encoded() {
         assert_eq!(anonymous.status(Method::GET, &path).await, 409, "{path}");
         assert_eq!(owner.status(Method::GET, &path).await, 200, "{path}");
     }
+    let album = owner.add_collection(json!({"title": "Album", "visibility": "public"})).await;
+    web.video().of(&owner).within(&album).create().await;
+    let zip = format!("/api/v1/collections/{album}/download");
+    assert_eq!(anonymous.status(Method::GET, &zip).await, 200);
+    owner.send(Method::PATCH, &video, json!({"collection": album}), 200).await;
+    assert_eq!(anonymous.status(Method::GET, &zip).await, 503, "the file would lack a video");
 }

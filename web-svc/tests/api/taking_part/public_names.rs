@@ -33,6 +33,24 @@ async fn visitor_gets_neither_a_user_name_nor_an_address() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn new_channel_does_not_rename_what_is_outside_of_it() {
+    let (school, video) = school_with_public_comments().await;
+    let (visitor, owner) = (&school.people.anonymous, &school.people.owner);
+    set(&school, "allow_channels", true).await;
+    owner.send(Method::PATCH, &user_path(owner).await, json!({"display_name": "Olga Berg"}), 200).await;
+    comment(owner, &video, json!({"text": "Thanks", "public": true})).await;
+    let link = owner.send(Method::POST, &format!("{video}/links"), json!({}), 201).await;
+    let link = format!("/api/v1/links/{}", crate::api::collections::token(&link));
+    let channel = format!("{}/channel", user_path(owner).await);
+    owner.send(Method::PUT, &channel, json!({"handle": "owl", "name": "Night Owl"}), 200).await;
+    for (in_channel, name) in [(false, "Olga Berg"), (true, "Night Owl")] {
+        owner.send(Method::PATCH, &video, json!({"in_channel": in_channel}), 200).await;
+        assert_eq!(visitor.json(&format!("{video}/comments")).await["items"][0]["author"], name);
+        assert_eq!(visitor.send(Method::POST, &link, json!({}), 200).await["shared_by"], name);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn creator_with_a_channel_is_never_named_otherwise() {
     let (school, video) = school_with_public_comments().await;
     let owner = &school.people.owner;

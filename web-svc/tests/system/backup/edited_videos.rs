@@ -141,17 +141,18 @@ async fn video_with_an_uncertain_edit_is_withheld_until_its_release() {
     let mut web = WebService::start(&[]).await;
     let (id, caller) = (upload(&web).await, Caller::anonymous(&web.origin));
     let (path, public) = (format!("/api/v1/videos/{id}"), format!("/media/{id}/captions/en.vtt"));
+    let visitor = caller.with("visitor", "x-forwarded-for", "192.0.2.7".to_owned());
     web.process.restart_with("--transcode-slots=0");
     web.process.wait_ready(&format!("{}/readyz", web.origin), READY_DEADLINE).await;
     make_a_copy(&mut web).await;
     caller.send(Method::PUT, &format!("{path}/cuts"), json!({"keep": [{"start_ms": 1000, "end_ms": 4000}]}), 202).await;
     assert!(recover(&mut web, true).await.contains(&format!("release it at /v/{id}")));
-    assert_eq!(caller.status(Method::GET, &public).await, 404);
+    assert_eq!(visitor.status(Method::GET, &public).await, 404);
     assert_eq!(caller.json(&path).await["notices"][0]["kind"], "recovered");
     let released = caller.send(Method::PATCH, &path, json!({"released": true}), 200).await;
     assert_eq!(released["notices"].as_array().unwrap().len(), 1);
     assert_eq!(released["notices"][0]["kind"], "waiting");
-    assert_eq!(caller.status(Method::GET, &public).await, 404, "viewers wait for the unfinished cut");
+    assert_eq!(visitor.status(Method::GET, &public).await, 404, "viewers wait for the unfinished cut");
     assert_eq!(caller.send(Method::DELETE, &format!("{path}/cuts"), json!(null), 200).await["notices"], json!([]));
-    assert_eq!(caller.status(Method::GET, &public).await, 200);
+    assert_eq!(visitor.status(Method::GET, &public).await, 200);
 }

@@ -49,6 +49,7 @@ async fn new_file_keeps_the_address_and_the_former_one_returns_with_its_cuts() {
     fs::write(&text, "no video").unwrap();
     replace(&video, &text, 422).await;
     assert_eq!(replace_with_tus(&creator, &video.id, &second).await.status(), 404);
+    video.send(Method::PATCH, "", json!({"offer_original": true}), 200).await;
     let queued = replace(&video, &second, 202).await;
     assert_eq!((&queued["id"], &queued["duration_ms"]), (&json!(video.id), &json!(4010)), "the old one plays");
     assert_eq!(queued["files"]["replacement"], "50.mkv");
@@ -56,7 +57,12 @@ async fn new_file_keeps_the_address_and_the_former_one_returns_with_its_cuts() {
     assert_eq!((&replaced["cuts"], &replaced["title"]), (&Value::Null, &title));
     assert_eq!(owner.json(&video.path("/links")).await["items"][0]["id"], link["id"]);
     video.assert_shows(&[0..50]).await;
-    assert!(anonymous.get(&video.path("/download")).await.1 == fs::read(&second).unwrap());
+    assert!(owner.get(&video.path("/download")).await.1 == fs::read(&second).unwrap());
+    assert_eq!(
+        anonymous.get(&video.path("/download?quality=original")).await.0,
+        403,
+        "only the former file was offered"
+    );
     assert_eq!(anonymous.get(&former_segment).await.0, 404);
 
     let upload = replace_with_tus(&owner, &video.id, &third).await;

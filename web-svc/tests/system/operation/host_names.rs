@@ -87,7 +87,8 @@ async fn local_requests_list_private_videos_even_if_there_is_a_secret() {
     for query in ["?all=true", "?all=true&q=private", "?q=one&all=true"] {
         assert_eq!(status(get(query).header("x-forwarded-for", "192.0.2.1")).await, 401, "{query}");
     }
-    for (query, found) in [("?all=true", 3), ("", 1), ("?q=one", 1), ("?q=private", 0), ("?all=false", 1)] {
+    for (query, found) in [("?all=true", 3), ("", 2), ("?q=private", 1), ("?q=unlisted", 0), ("?visibility=public", 1)]
+    {
         let page: Value = get(query).send().await.unwrap().json().await.unwrap();
         assert_eq!(page["items"].as_array().unwrap().len(), found, "{query}: {page}");
     }

@@ -34,7 +34,7 @@ pub(super) async fn open(
     let own_hand_ins = hand_ins::sent_by(&app, &caller, &open.collection, Some(open.link.id)).await?;
     let owner = match open.collection.access.owner {
         Some(owner) if caller.user_id().is_some() => app.accounts.user(owner).await?.map(|owner| owner.display_name),
-        owner => crate::library::channels::public_name(&app, owner).await?,
+        owner => crate::library::channels::public_name(&app, owner, open.collection.channel_owner()).await?,
     };
     let (bytes_left, expires_at) =
         (bytes_left_for_hand_in(&app, &open).await?, open.link.expires_at.unwrap_or(Timestamp::MAX));

@@ -19,7 +19,8 @@ use triton_metadata::store::EntryListing;
 use super::share_links::{LinkPath, view};
 use crate::library::{
     Library,
-    access::{AuthorizedCollection, Manage, link_maker},
+    access::{AuthorizedCollection, Manage},
+    channels::public_name,
     collections::{
         collection_view::Visit,
         entries,
@@ -148,7 +149,7 @@ pub(super) async fn open(
         collection: visit.details(&videos).await?,
         items: visit.videos(shown).await?,
         next_cursor,
-        shared_by: link_maker(&app, &link).await?,
+        shared_by: public_name(&app, link.created_by, collection.channel_owner()).await?,
         link_expires_at: link.expires_at,
     };
     Ok((Extension(Unaudited), Json(shared)))

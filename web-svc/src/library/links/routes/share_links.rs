@@ -17,7 +17,8 @@ use triton_records::LinkRecord;
 
 use crate::library::{
     Library,
-    access::{Authorized, Manage, link_maker, view_with_link},
+    access::{Authorized, Manage, view_with_link},
+    channels::public_name,
     links::{Links, check_password, open_video},
     videos::lifecycle::backlog,
 };
@@ -157,6 +158,7 @@ pub(super) async fn open(
     let (video, link) = open_video(&app, &token).await?;
     check_password(&app, client, &link, password.as_deref()).await?;
     backlog::hurry(&app, &video);
-    let (video, shared_by) = (view_with_link(&app, &video, &link).await?, link_maker(&app, &link).await?);
+    let shared_by = public_name(&app, link.created_by, video.channel_owner()).await?;
+    let video = view_with_link(&app, &video, &link).await?;
     Ok((Extension(Unaudited), Json(SharedVideo { video, shared_by, link_expires_at: link.expires_at })))
 }

@@ -19,7 +19,8 @@ use triton_records::LinkRecord;
 use super::share_links::{self, LinkPath};
 use crate::library::{
     Library,
-    access::{link_maker, stream_access::ManagedStream, view_with_link},
+    access::{stream_access::ManagedStream, view_with_link},
+    channels::public_name,
     links::{
         check_password,
         stream_links::{self, OpenedLink},
@@ -125,6 +126,7 @@ pub(super) async fn open(
     let OpenedLink { stream, link, broadcast } = stream_links::open(&app, &token).await?;
     check_password(&app, client, &link, password.as_deref()).await?;
     let starts_at = stream.announced_start(app.now()).filter(|_| link.awaits_broadcast());
+    let channel_owner = broadcast.as_ref().map_or(stream.channel_owner(), |(video, _)| video.channel_owner());
     let (title, video) = match broadcast {
         Some((video, copy)) => {
             backlog::hurry(&app, &video);
@@ -132,7 +134,7 @@ pub(super) async fn open(
         }
         None => (stream.title, None),
     };
-    let shared_by = link_maker(&app, &link).await?;
+    let shared_by = public_name(&app, link.created_by, channel_owner).await?;
     Ok((
         Extension(Unaudited),
         Json(SharedStream { title, shared_by, link_expires_at: link.expires_at, starts_at, video }),

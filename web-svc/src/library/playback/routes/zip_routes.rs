@@ -44,7 +44,7 @@ use crate::{
         (status = 200, description = "The ZIP file.", content_type = "application/zip", body = Binary),
         (status = 403, description = "You may download none of the videos."),
         (status = 404, description = "The collection does not exist."),
-        (status = 503, description = "Some videos have waited for viewers, and are being encoded now. See `Retry-After`."),
+        (status = 503, description = "Some videos are still being encoded. See `Retry-After`."),
     )
 )]
 pub(super) async fn of_collection(

@@ -64,6 +64,7 @@
       <UserNameField bind:value={name} />
       <PasswordField label={m.account_password()} isNew bind:value={password} />
       <DefaultAudience value={audience} onChange={(chosen) => (audience = chosen)} isSetup />
+      {#if session.open}<p class="muted">{m.account_chosen_audiences()}</p>{/if}
       <button class="button primary" type="submit" disabled={attempt.busy}>{m.people_create_account()}</button>
     </form>
   </Entrance>
