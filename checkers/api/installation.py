@@ -108,7 +108,8 @@ class Installation:
         source = "color=white:size=160x90:duration=3,drawtext=text=Morning:fontsize=16:x=20:y=30"
         clip = self.folder / "lecture.mp4"
         subprocess.run(["ffmpeg", "-v", "error", "-f", "lavfi", "-i", source, str(clip)], check=True)
-        self.lecture = self._post("/api/v1/videos", files={"file": (clip.name, clip.read_bytes())})["id"]
+        files = {"file": (clip.name, clip.read_bytes())}
+        self.lecture = self._post("/api/v1/videos?visibility=public", files=files)["id"]
         path = f"{self.web.url}/api/v1/videos/{self.lecture}/slides"
         self._wait(VIDEO_SECONDS_MAX, lambda: self.http.get(path).json()["items"])
 

@@ -105,7 +105,7 @@ test('on a phone, an upload names its audience, and a failed one stays readable'
   await page.getByLabel('Video files').setInputFiles(prepared('short.mp4'));
   const row = page.locator('li[data-state=failed]');
   await expect(page.getByRole('heading', { name: '1 video could not be processed' })).toBeVisible();
-  await expect(row.getByText('Everyone')).toBeVisible();
+  await expect(row.getByText('You', { exact: true })).toBeVisible();
   await expect.poll(async () => (await row.getByRole('status').boundingBox()).width).toBeGreaterThan(200);
   await session.picture('upload-failed');
 });

@@ -36,7 +36,7 @@ test('a family protects its site, and finds the summer of 2019', async ({ instal
   await test.step('the search knows seasons', () => search(parent));
   await test.step('words and icons stay whole', () => readCards(parent, ids[2]));
   await test.step('the upload of a script is closed to visitors', async () => {
-    const id = await parent.upload({});
+    const id = await parent.upload({ visibility: null });
     expect((await request.get(`${parent.base}/api/v1/videos/${id}`)).status()).toBe(404);
   });
 });
@@ -65,20 +65,20 @@ async function look(session, name, { audits = false } = {}) {
 
 async function setUp(parent) {
   const { page } = parent;
-  const closed = page.getByRole('radio', { name: 'Everyone with an account' });
+  const closed = page.getByRole('radio', { name: 'Only the person who uploads' });
   await parent.visit('/setup');
   await expect(closed).toBeChecked();
   await page.getByLabel('User name').fill(ADMIN.name);
   await passwordField(page).fill(ADMIN.password);
   await tabTo(closed);
   await look(parent, 'setup');
-  await press(page, 'ArrowDown');
+  await press(page, 'ArrowUp');
   await page.route('**/api/v1/site', (route) => route.fulfill({ status: 500 }), { times: 1 });
   await button(page, 'Create account').tap();
   await expect(page.getByText('is not saved yet')).toBeVisible();
   await button(page, 'Try again').tap();
   await expect(stepsOf(page)).toBeVisible();
-  expect(await parent.send('GET', '/site')).toMatchObject({ default_visibility: 'private' });
+  expect(await parent.send('GET', '/site')).toMatchObject({ default_visibility: 'internal' });
 }
 
 async function followSteps(parent) {

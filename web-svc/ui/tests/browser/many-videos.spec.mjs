@@ -48,7 +48,7 @@ test('a selection of videos gets an audience, tags and a collection, with undo',
     const audienceOf = (video) => [video.visibility, ...video.shared_with.groups].join();
     await button(selection, 'Who can watch').click();
     await dialog.getByRole('radio', { name: 'Only people I choose' }).check();
-    await dialog.getByRole('combobox').click();
+    await dialog.getByRole('combobox', { name: 'Add a person or group' }).click();
     await dialog.getByRole('option', { name: /^8b/ }).click();
     await expect(button(dialog, 'Remove 8b')).toBeVisible();
     await dialog.getByLabel('Downloads').selectOption('Off');

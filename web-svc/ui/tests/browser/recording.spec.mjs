@@ -66,7 +66,7 @@ test('a recording in full size has its link at once, goes on at other pages, and
   await expectStart(page, 'the recording');
   expect((await expectWhole(session, page, id)).title).toBe('Fractions');
   await button(page, 'Show it to the others').click();
-  await expect(button(page, 'Who can watch: Everyone. Change')).toBeVisible();
+  await expect(button(page, 'Who can watch: You. Change')).toBeVisible();
 });
 
 test('bytes from a short outage can be saved as a file, and are sent afterwards', async ({ session }) => {

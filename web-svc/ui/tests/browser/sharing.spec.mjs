@@ -217,14 +217,17 @@ test('the menu of a card shares the video, and says who can open a copied link',
 test('guest links do not protect a public video, and the dialog offers to make it private', async ({ shared, openSession }) => {
   const { video, owner } = shared;
   const guest = await openSession();
+  const details = { name: 'Grandparents', password: LINK_PASSWORD };
+  await owner.send('PATCH', `/videos/${video}`, { visibility: 'private' });
+  const link = (await owner.send('POST', `/videos/${video}/links`, details)).url;
   await owner.send('PATCH', `/videos/${video}`, { visibility: 'public' });
   const dialog = await openShareDialog(shared, 'Guest links');
-  const link = await createGuestLink(owner.page);
 
   await test.step('everybody can watch without the link', async () => {
     await guest.visit(`/v/${video}`);
     await expect(heading(guest.page, TITLE)).toBeVisible();
     await expect(dialog.getByText('without a guest link')).toBeVisible();
+    await expect(dialog.getByLabel('Password')).toBeDisabled();
     await owner.picture('share-open-guest-links');
     await owner.audit('share-open-guest-links');
   });

@@ -72,8 +72,9 @@ export class Session {
   /** Uploads a clip through the API, and returns the id of its video. */
   async upload(fields, clip = prepared('short.mp4')) {
     const file = { name: 'clip.mp4', mimeType: 'video/mp4', buffer: await readFile(clip) };
-    const audience = fields?.collection ? {} : { visibility: 'public' };
-    return (await this.#call('/videos', { method: 'POST', multipart: { ...audience, ...fields, file } })).id;
+    // Most tests need a public video. With null, or in a collection, the server decides.
+    const { visibility = fields.collection ? null : 'public', ...others } = fields;
+    return (await this.#call('/videos', { method: 'POST', multipart: { ...(visibility && { visibility }), ...others, file } })).id;
   }
 
   /** Waits until a video is ready, and returns it. */
