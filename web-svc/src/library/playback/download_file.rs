@@ -5,6 +5,7 @@ use std::{ops::Range, sync::Arc};
 use bytes::Bytes;
 use futures_util::{
     StreamExt as _, TryStreamExt as _,
+    future::try_join_all,
     stream::{self, BoxStream},
 };
 use triton_api::{
@@ -18,12 +19,15 @@ use triton_ring::{Ring, RingError};
 
 use super::{
     download_choice::{Choice, Right, choose},
-    mp4_index::Mp4Index,
+    mp4_index::{Mp4Index, read_part},
     original,
 };
 use crate::{base::http::attachment::plain_name, library::Library};
 
 const RETRY_SECONDS: u32 = 600;
+/// The limits for the segments that a download reads at once.
+const BATCH_READS_MAX: usize = 16;
+const BATCH_BYTES_MAX: u64 = 1 << 20;
 
 /// A file of a video.
 #[derive(Debug, Clone)]
@@ -85,7 +89,7 @@ impl DownloadFile {
         format!("{kind}-{}-{}", self.id, self.len_bytes)
     }
 
-    /// The bytes in `range`. Only one request is open at a time.
+    /// The bytes in `range`. At most one request waits for the client.
     pub(crate) fn read(&self, ring: Ring, range: Range<u64>) -> BoxStream<'static, Result<Bytes, RingError>> {
         let Self { id, len_bytes, .. } = *self;
         match self.kind.clone() {
@@ -126,14 +130,40 @@ fn read_blobs(
     blobs: Result<Blobs, RingError>,
     range: &Range<u64>,
 ) -> BoxStream<'static, Result<Bytes, RingError>> {
-    let open = move |(key, part): (BlobKey, Range<u64>)| {
-        let ring = ring.clone();
-        async move { ring.open_media(&key, Some(part)).await.map(|read| read.stream) }
-    };
     match blobs {
-        Ok(blobs) => stream::iter(within(blobs, range)).then(open).try_flatten().boxed(),
+        Ok(blobs) => stream::iter(batches(within(blobs, range)))
+            .then(move |batch| read_batch(ring.clone(), batch))
+            .try_flatten()
+            .boxed(),
         Err(error) => stream::iter([Err(error)]).boxed(),
     }
+}
+
+/// Groups small ranges, because the time of one request after the other would limit the rate of the download.
+fn batches(blobs: Blobs) -> Vec<Blobs> {
+    let mut batches: Vec<Blobs> = Vec::new();
+    let mut room_bytes = 0;
+    for (key, part) in blobs {
+        let len_bytes = part.end - part.start;
+        match batches.last_mut() {
+            Some(batch) if len_bytes <= room_bytes && batch.len() < BATCH_READS_MAX => batch.push((key, part)),
+            _ => {
+                batches.push(vec![(key, part)]);
+                room_bytes = BATCH_BYTES_MAX;
+            }
+        }
+        room_bytes = room_bytes.saturating_sub(len_bytes);
+    }
+    batches
+}
+
+/// Reads several ranges into memory at once, so that no request stays open while a slow client takes the others.
+async fn read_batch(ring: Ring, batch: Blobs) -> Result<BoxStream<'static, Result<Bytes, RingError>>, RingError> {
+    if let [(key, part)] = &batch[..] {
+        return Ok(ring.open_media(key, Some(part.clone())).await?.stream.boxed());
+    }
+    let reads: Vec<_> = batch.iter().map(|(key, part)| read_part(&ring, key, part.clone())).collect();
+    Ok(stream::iter(try_join_all(reads).await?).map(|part| Ok(part.into())).boxed())
 }
 
 /// The ranges of blobs that a cut video consists of.

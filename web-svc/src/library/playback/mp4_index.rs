@@ -1,7 +1,7 @@
 //! Describes renditions of a video as one MP4 file. Few videos are ever requested in this form, so the index is built on
 //! demand and kept only in memory. Every process builds the same bytes.
 
-use std::{sync::Arc, time::Duration};
+use std::{ops::Range, sync::Arc, time::Duration};
 
 use bytes::Bytes;
 use futures_util::{TryStreamExt as _, future::try_join_all};
@@ -125,7 +125,7 @@ pub(crate) async fn build(
         place.copied().unwrap_or(segment.number)
     });
     for batch in segments.chunks(READS_MAX) {
-        let reads: Vec<_> = batch.iter().map(|(.., blob)| segment_head(ring, blob)).collect();
+        let reads: Vec<_> = batch.iter().map(|(.., blob)| read_part(ring, blob, 0..SEGMENT_HEAD_BYTES_MAX)).collect();
         let heads = try_join_all(reads).await?;
         for ((segment, position, name, _), head) in batch.iter().zip(heads) {
             index.add_segment(*position, name, segment, &head)?;
@@ -135,8 +135,8 @@ pub(crate) async fn build(
     Ok(Mp4Index { head, parts })
 }
 
-async fn segment_head(ring: &Ring, key: &BlobKey) -> Result<Vec<u8>, RingError> {
-    let read = ring.open_media(key, Some(0..SEGMENT_HEAD_BYTES_MAX)).await?;
+pub(super) async fn read_part(ring: &Ring, key: &BlobKey, part: Range<u64>) -> Result<Vec<u8>, RingError> {
+    let read = ring.open_media(key, Some(part)).await?;
     let pieces: Vec<Bytes> = read.stream.try_collect().await?;
     Ok(pieces.concat())
 }

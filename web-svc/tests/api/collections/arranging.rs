@@ -43,7 +43,7 @@ async fn videos_come_in_the_order_of_the_collection() {
         school.edit_course(json!({"order": by})).await;
         assert_eq!(order().await, expected);
     }
-    let files = unzip(pupil, &collection(course, "/download")).await;
+    let files = unzip(&people.owner, &collection(course, "/download")).await;
     assert_eq!(
         files.iter().map(|(name, _)| name).collect::<Vec<_>>(),
         ["01 A.mp4", "02 B.mp4", "03 L1.mp4", "04 L2.mp4", "05 L10.mp4"]

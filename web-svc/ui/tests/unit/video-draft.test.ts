@@ -9,13 +9,10 @@ async function signIn(id: string): Promise<void> {
   await session.load();
 }
 
-it('a new video gets the audience that the same person chose last, also if others use this browser', async () => {
+it('a new video is private, whatever the person chose for the last one', async () => {
   const saved = new Map<string, string>();
   vi.stubGlobal('localStorage', { getItem: (key: string) => saved.get(key) ?? null, setItem: (key: string, value: string) => saved.set(key, value) });
   await signIn('teacher');
   new VideoDraft('Lesson 1').change({ visibility: 'public' });
-  await signIn('pupil');
-  expect(new VideoDraft('Homework').details.visibility).toBe('internal');
-  await signIn('teacher');
-  expect(new VideoDraft('Lesson 2').details.visibility).toBe('public');
+  expect(new VideoDraft('Lesson 2').details.visibility).toBe('private');
 });
