@@ -1,4 +1,4 @@
-//! Who may read `/metrics` without HTTPS. Requests from 127.0.0.2 stand for another machine.
+//! Access to `/metrics` without HTTPS. Requests from 127.0.0.2 stand for another machine.
 
 use std::{fs, net::IpAddr};
 
