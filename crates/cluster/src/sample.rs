@@ -46,6 +46,7 @@ pub(super) fn info(id: NodeId) -> NodeInfo {
         uptime_seconds: None,
         now: None,
         scrub: Scrub::default(),
+        watermark: None,
     }
 }
 

@@ -67,6 +67,7 @@ fn signed_routes() -> OpenApiRouter<Node> {
         .routes(routes!(tombstone_routes::list_tombstones))
         .routes(routes!(tombstone_routes::get_tombstones))
         .routes(routes!(node_status::get_layout, node_status::put_layout))
+        .routes(routes!(node_status::put_watermark))
         .routes(routes!(node_status::get_node))
 }
 

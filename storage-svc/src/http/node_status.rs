@@ -4,7 +4,7 @@ use axum::extract::State;
 use http::StatusCode;
 use triton_api::rest::{
     layout::LayoutRecord,
-    storage::{DiskState, NodeInfo, route},
+    storage::{DiskState, NodeInfo, Watermark, route},
 };
 use triton_http::{ApiError, MigrationStep, request::extract::Json, server::health_routes::Readiness};
 
@@ -54,6 +54,22 @@ pub(super) async fn put_layout(
     node.has_new_layout.notify_one();
     MigrationStep::LayoutLearned.reached();
     tracing::info!(%epoch, "saved a layout");
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Send a watermark to the node.
+///
+/// Answers when it is durable. The node keeps a later watermark of the same history instead.
+#[utoipa::path(
+    put, path = route::WATERMARK, tag = "node", operation_id = "putWatermark",
+    request_body(content = Watermark, description = "The watermark."),
+    responses((status = 204, description = "The node has this watermark, or a later one."))
+)]
+pub(super) async fn put_watermark(
+    State(node): State<Node>,
+    Json(watermark): Json<Watermark>,
+) -> Result<StatusCode, ApiError> {
+    blocking::run(move || node.store.raise_watermark(watermark)).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -7,6 +7,7 @@ mod get;
 mod index;
 mod inventory;
 mod known_layout;
+mod known_watermark;
 mod orphan_files;
 mod peer_uptimes;
 mod put;
@@ -63,6 +64,7 @@ pub(crate) struct Inner {
     dir: DataDir,
     disk: Arc<disk::Disk>,
     layout: KnownLayout,
+    watermark: known_watermark::KnownWatermark,
     ledger: Ledger,
     /// True if a read has missed since the counts were last compared with the files.
     has_missed: AtomicBool,
@@ -107,6 +109,7 @@ impl Store {
         let quarantined = dir.disk.list(Path::new(disk::data_dir::QUARANTINE))?.len() as u64;
         let store = Self(Arc::new(Inner {
             disk: Arc::clone(&dir.disk),
+            watermark: known_watermark::KnownWatermark::open(&dir.disk)?,
             dir,
             layout,
             ledger: Ledger::new(),
@@ -169,6 +172,7 @@ impl Store {
             commit: None,
             machine: None,
             device: self.disk.device(),
+            watermark: self.watermark.get(),
             epoch: self.layout().map(|record| record.write_epoch()),
             capacity_bytes: space.capacity_bytes,
             free_bytes: space.free_bytes,

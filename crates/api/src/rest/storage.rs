@@ -5,6 +5,7 @@ pub mod batch;
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
+use uuid::Uuid;
 
 use crate::{BlobHash, BlobKey, Epoch, NodeId, PartitionId};
 
@@ -38,6 +39,8 @@ pub mod route {
     pub const ORPHANS_RESTORE: &str = "/v1/orphans/restore";
     /// The layout that the node knows.
     pub const LAYOUT: &str = "/v1/layout";
+    /// The watermark that the node keeps.
+    pub const WATERMARK: &str = "/v1/watermark";
     /// The state of the node.
     pub const NODE: &str = "/v1/node";
 }
@@ -191,6 +194,29 @@ pub struct NodeInfo {
     /// The progress of verifying all blobs.
     #[serde(default)]
     pub scrub: Scrub,
+    /// The newest watermark that the node has received.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub watermark: Option<Watermark>,
+}
+
+/// Tells how far the metadata has come. The storage keeps it, so that a web service notices restored metadata.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Watermark {
+    /// The metadata of one installation. Only watermarks of one history can be compared.
+    pub history: Uuid,
+    /// Grows after changes of the metadata.
+    pub serial: u64,
+    /// The time of the last of these changes. It is only shown, because clocks can jump.
+    pub changed_at: Timestamp,
+    /// A digest of the ids of the administrators' API tokens.
+    pub admin_tokens: BlobHash,
+}
+
+impl Watermark {
+    /// Returns true if this is `other`, or a later watermark of its history.
+    pub fn has_reached(&self, other: &Self) -> bool {
+        self.history == other.history && self.serial >= other.serial
+    }
 }
 
 impl NodeInfo {
@@ -370,6 +396,7 @@ mod tests {
             uptime_seconds: None,
             now: None,
             scrub: Scrub::default(),
+            watermark: None,
         };
         assert!(empty.is_empty());
         let unknown = [NodeInfo { counting: true, ..empty.clone() }, NodeInfo { reconciling: true, ..empty.clone() }];

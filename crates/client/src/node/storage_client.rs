@@ -13,7 +13,7 @@ use triton_api::{
         storage::{
             BACKGROUND_HEADER, BLOCK_SUMS_HEADER, BlobReceipt, EPOCH_HEADER, HASH_HEADER, InventoryEntry, NODE_HEADER,
             NodeInfo, Orphan, OrphanReport, OrphanRequest, PEER_HEADER, PartitionDigest, PullReport, PullRequest,
-            ReleaseReport, ReleaseRequest, Tombstone, TombstoneDigest,
+            ReleaseReport, ReleaseRequest, Tombstone, TombstoneDigest, Watermark,
             batch::{BatchRead, ConfirmReport, ConfirmRequest},
             route,
         },
@@ -315,6 +315,13 @@ impl NodeClient {
     pub async fn put_layout(&self, layout: &LayoutRecord) -> Result<(), ClientError> {
         let url = self.url.join(route::LAYOUT);
         let request = self.caller.request(Method::PUT, &url).timeout(CALL_TIMEOUT).json(layout);
+        self.caller.send(&url, request).await.map(drop)
+    }
+
+    /// Sends a watermark to the node.
+    pub async fn put_watermark(&self, watermark: &Watermark) -> Result<(), ClientError> {
+        let url = self.url.join(route::WATERMARK);
+        let request = self.caller.request(Method::PUT, &url).timeout(CALL_TIMEOUT).json(watermark);
         self.caller.send(&url, request).await.map(drop)
     }
 

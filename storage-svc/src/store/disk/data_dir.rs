@@ -44,12 +44,13 @@ pub(crate) const LEDGER: &str = "ledger.json";
 pub(crate) const PEERS: &str = "peers.json";
 pub(crate) const SCRUB: &str = "scrub.json";
 pub(crate) const UPTIME: &str = "uptime.json";
+pub(crate) const WATERMARK: &str = "watermark.json";
 pub(crate) const TMP: &str = "tmp";
 const LOCK: &str = "lock";
 const NODE: &str = "node.json";
 const FORMAT_VERSION: u32 = 1;
 /// The small files of a node. The identity is last, because it has to outlast the others.
-const STATE_FILES: [&str; 6] = [LAYOUT, LEDGER, PEERS, SCRUB, UPTIME, NODE];
+const STATE_FILES: [&str; 7] = [LAYOUT, LEDGER, PEERS, SCRUB, UPTIME, WATERMARK, NODE];
 /// The length of the name of a blob in `tmp/`.
 const TEMPORARY_DIGITS: usize = 16;
 /// Files that a new directory may already contain. The root of an ext4 file system, for example, is never quite empty.
