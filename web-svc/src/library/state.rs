@@ -12,7 +12,10 @@ use triton_ring::hot_cache::HotCache;
 
 use super::{
     live::audience::Audiences,
-    playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
+    playback::{
+        early_segments::unstored::UnstoredPieces, growing_video::GrowingVideos, mp4_index::Mp4Indexes,
+        original_server::Sources,
+    },
     streams::Ports,
     videos::{
         demand::Demand,
@@ -48,6 +51,8 @@ pub struct LibraryParts {
     pub(crate) beginning: Beginning,
     /// The times at which the waiting videos will be ready.
     pub(crate) forecast: Forecast,
+    /// Encodes for viewers while nothing can be stored.
+    pub(crate) unstored_pieces: UnstoredPieces,
     /// Runs ffmpeg.
     pub(crate) pipeline: Pipeline,
     /// Serves originals to ffmpeg.

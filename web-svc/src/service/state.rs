@@ -19,12 +19,16 @@ use crate::{
         http::admission::Admission,
         running_time::RunningTimeCounter,
         state::{BaseParts, Shared},
+        watermark::Gate,
     },
     config::{Config, RtmpAddresses},
     ingest::{live::Live, speech::Speech, state::IngestParts, uploads::Uploads},
     library::{
         live::audience::Audiences,
-        playback::{growing_video::GrowingVideos, mp4_index::Mp4Indexes, original_server::Sources},
+        playback::{
+            early_segments::unstored::UnstoredPieces, growing_video::GrowingVideos, mp4_index::Mp4Indexes,
+            original_server::Sources,
+        },
         state::LibraryParts,
         videos::{
             demand::Demand,
@@ -101,6 +105,7 @@ pub(super) async fn build(config: &Config, opened: Opened<'_>) -> Result<Operati
         job_summaries: JobSummaries::default(),
         beginning: Beginning::default(),
         forecast: Forecast::default(),
+        unstored_pieces: UnstoredPieces::new(config.slots_and_threads().0),
         pipeline,
         sources: opened.sources,
         quota_checks: Arc::new(Semaphore::new(1)),

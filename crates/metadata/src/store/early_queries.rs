@@ -56,6 +56,16 @@ impl Store {
         Ok(row.get::<i64, _>(0).unsigned_abs())
     }
 
+    /// Returns true if a piece for viewers waits for the storage or the metadata. Such failures are the ones that do not count.
+    pub async fn has_stalled_early_jobs(&self) -> Result<bool, StoreError> {
+        let query = sqlx::query_scalar(
+            "SELECT EXISTS (SELECT 1 FROM jobs j CROSS JOIN records r ON r.key = j.record_key
+                            WHERE j.state IN ('waiting', 'running') AND j.priority = ?
+                              AND r.value ->> 'last_error' IS NOT NULL AND r.value ->> 'failures' = 0)",
+        );
+        query.bind(JobRecord::VIEWER_PRIORITY).fetch_one(&self.readers).await.during("looking for stalled early jobs")
+    }
+
     /// Videos with early jobs whose early renditions were superseded before `before`, or have ended. At most `limit`.
     pub async fn expired_early(&self, before: Timestamp, limit: u32) -> Result<Vec<(VideoId, Generation)>, StoreError> {
         let query = sqlx::query(

@@ -57,6 +57,41 @@ async fn report(video: &EditedVideo, end_ms: u64) {
     video.owner.send(Method::POST, &format!("/media/{}/played", video.id), report, 204).await;
 }
 
+/// Checks that the last segments arrive with their frames, and that nobody may keep them.
+async fn assert_end_plays_unstored(video: &EditedVideo) {
+    let (_, paths) = video.renditions().await.pop().unwrap();
+    let end = &paths[paths.len() - 4..];
+    let answer =
+        video.owner.request(Method::GET, &end[0]).header("sec-fetch-site", "same-origin").send().await.unwrap();
+    assert_eq!(answer.headers()["cache-control"], "private, no-store");
+    answer.error_for_status().unwrap().bytes().await.unwrap();
+    let frames = frame_numbers(&video.save(&video.owner, &[&paths[..1], end].concat()).await);
+    assert!(frames.len() > 4 && frames.iter().copied().eq(frames[0]..FRAMES), "{frames:?}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn unwatched_part_plays_on_a_full_disk() {
+    let mut web = TestApp::start(WHEN_WATCHED).await;
+    let video = video_on_request(&web).await;
+    web.restart_with(&format!("--reserve-bytes={}", u64::MAX / 4)).await;
+    assert_end_plays_unstored(&video).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn unwatched_part_plays_without_etcd_and_too_many_requests_are_refused_at_once() {
+    let mut etcd = triton_testkit::Etcd::start(1).await;
+    let web = TestApp::start(&[WHEN_WATCHED, &["--metadata", &etcd.url(), "--transcode-slots=1"]].concat()).await;
+    let video = video_on_request(&web).await;
+    etcd.stop_all();
+    assert_end_plays_unstored(&video).await;
+
+    let (_, paths) = video.renditions().await.pop().unwrap();
+    let requests = paths.iter().skip(12).map(async |path| video.owner.status(Method::GET, path).await.as_u16());
+    let statuses = futures_util::future::join_all(requests).await;
+    assert!(statuses.contains(&200) && statuses.contains(&503), "{statuses:?}");
+    assert!(statuses.iter().all(|status| [200, 503].contains(status)), "{statuses:?}");
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn order_adds_the_other_qualities_to_an_unchanged_copy() {
     let web = TestApp::start(WHEN_WATCHED).await;

@@ -9,7 +9,7 @@ use axum::{
 use futures_util::TryFutureExt as _;
 use http::{HeaderMap, HeaderValue};
 use tokio::time::timeout;
-use triton_api::Generation;
+use triton_api::{Generation, ProblemType};
 use triton_http::ApiError;
 use triton_media::{EarlyTrack, INIT_FILE, Presentation, segment_number};
 use triton_metadata::store::Publication;
@@ -17,11 +17,11 @@ use triton_records::VideoRecord;
 
 use super::media::{HLS_TYPE, PLAYLIST_FILE, segment_type, serve_cached, text};
 use crate::{
-    base::http::immutable_content::{ContentMeta, is_conditional, range_of},
+    base::http::immutable_content::{Content, ContentMeta, etag, is_conditional, range_of},
     library::{
         Library,
         access::{Freshness, Playable},
-        playback::early_segments::{Wanted, rendition_with},
+        playback::early_segments::{Wanted, rendition_with, unstored},
         videos::find,
     },
 };
@@ -30,6 +30,7 @@ use crate::{
 const WAIT_MIN: Duration = Duration::from_millis(100);
 /// Apple's player gives up a request after 3.5 s without a head, and our own proxy after 5 s.
 const HEAD_WAIT_MAX: Duration = Duration::from_secs(2);
+const UNSTORED: &str = "private, no-store";
 
 pub(super) async fn file(
     app: &Library,
@@ -70,10 +71,12 @@ async fn segment(
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let began = Instant::now();
-    let rendition = rendition_with(&app, wanted).await?;
+    let Some(rendition) = rendition_with(&app, wanted).await? else {
+        return unstored_segment(&app, &playable, wanted, &file, &headers).await;
+    };
     let waited = began.elapsed();
-    let playable = playable.renewed(&app).await?;
-    check_playing(&playable, wanted.generation)?;
+    let renewed = playable.renewed(&app).await?;
+    check_playing(&renewed, wanted.generation)?;
 
     let key =
         VideoRecord::media_file(wanted.id, wanted.generation, rendition.as_str(), &file).ok_or_else(not_a_file)?;
@@ -81,15 +84,35 @@ async fn segment(
     let freshness = if rendition == wanted.track.rendition() { Freshness::Immutable } else { Freshness::Revalidate };
     let meta = ContentMeta {
         media_type: segment_type(rendition.as_str()),
-        cache_control: playable.cache_control(freshness, app.now()),
+        cache_control: renewed.cache_control(freshness, app.now()),
     };
-    let mut response = serve_cached(&app, &playable, &key, meta, &headers).await?;
+    let mut response = match serve_cached(&app, &renewed, &key, meta, &headers).await {
+        // The storage has lost the segment, whose job does not run again.
+        Err(error) if error.kind() == ProblemType::NotFound => {
+            unstored_segment(&app, &playable, wanted, &file, &headers).await?
+        }
+        answer => answer?,
+    };
     // The page tells a slow server from a slow line by this.
     let timing = HeaderValue::try_from(format!("encode;dur={}", waited.as_millis())).ok();
     if let Some(timing) = timing.filter(|_| waited >= WAIT_MIN) {
         response.headers_mut().insert("server-timing", timing);
     }
     Ok(response)
+}
+
+async fn unstored_segment(
+    app: &Library,
+    playable: &Playable,
+    wanted: Wanted,
+    file: &str,
+    headers: &HeaderMap,
+) -> Result<Response, ApiError> {
+    let content = Box::pin(unstored::file(app, wanted, file)).await?;
+    check_playing(&playable.renewed(app).await?, wanted.generation)?;
+    let meta = ContentMeta { media_type: segment_type(wanted.track.rendition().as_str()), cache_control: UNSTORED };
+    let etag = etag(blake3::hash(&content).to_hex())?;
+    Content { etag: &etag, len_bytes: content.len() as u64, meta }.answer_from(&content, headers)
 }
 
 /// Sends a head at once, and the body of `answer` when it exists. A failure cuts the connection.
@@ -103,7 +126,7 @@ fn head_first(
     });
     let headers = [
         ("content-type", segment_type(track.rendition().as_str())),
-        ("cache-control", "private, no-store"),
+        ("cache-control", UNSTORED),
         // The page then takes the time until the first byte as the encoder's.
         ("server-timing", "encode;desc=pending"),
         // By default, nginx would keep the head until the body begins.

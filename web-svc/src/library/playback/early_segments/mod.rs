@@ -3,6 +3,8 @@
 //! The records of the jobs say which segments exist or are on their way. A new job is committed only if no job has appeared
 //! that could overlap it. So every segment is made once, whichever web services its viewers use.
 
+pub(crate) mod unstored;
+
 use std::time::Duration;
 
 use tokio::time::{sleep, timeout};
@@ -39,9 +41,12 @@ enum Found {
     /// A job will make it.
     Job,
     Nothing,
+    /// No job can be written, or no segment.
+    Unstorable,
 }
 
-/// Returns the rendition that has the segment: the early one, or for audio perhaps the final one.
+/// Returns the rendition that has the segment: the early one, or for audio perhaps the final one. `None` if no job can
+/// store it now.
 ///
 /// # Errors
 /// 404 if the video has no such segment, and 503 if the queue is full, or if its job has given up or takes longer than
@@ -49,7 +54,7 @@ enum Found {
 ///
 /// # Cancel safety
 /// A job that has been ordered stays.
-pub(crate) async fn rendition_with(app: &Library, wanted: Wanted) -> Result<RenditionName, ApiError> {
+pub(crate) async fn rendition_with(app: &Library, wanted: Wanted) -> Result<Option<RenditionName>, ApiError> {
     let mut changes = app.store.subscribe();
     let is_of_video = |key: &RecordKey| {
         matches!(key.kind(), RecordKind::Job | RecordKind::Video) && key.video_id() == Some(wanted.id)
@@ -58,7 +63,8 @@ pub(crate) async fn rendition_with(app: &Library, wanted: Wanted) -> Result<Rend
         let mut has_had_job = false;
         loop {
             match look(app, wanted, has_had_job).await? {
-                Found::In(rendition) => return Ok(rendition),
+                Found::In(rendition) => return Ok(Some(rendition)),
+                Found::Unstorable => return Ok(None),
                 Found::Job => has_had_job = true,
                 Found::Nothing => {}
             }
@@ -75,6 +81,15 @@ pub(crate) async fn rendition_with(app: &Library, wanted: Wanted) -> Result<Rend
 
 fn not_encoded() -> ApiError {
     ApiError::new(ProblemType::Unavailable, "This part of the video is not encoded yet. Try again in a while.")
+}
+
+fn too_many() -> ApiError {
+    ApiError::busy("The server is encoding too many videos for their viewers. Try again in a while.")
+        .with_retry_after_seconds(10)
+}
+
+fn no_segment() -> ApiError {
+    ApiError::not_found("The video has no such segment.")
 }
 
 /// Like [`rendition_with`], but without waiting.
@@ -97,8 +112,9 @@ async fn look(app: &Library, wanted: Wanted, has_had_job: bool) -> Result<Found,
         _ if !is_open => Err(ApiError::not_found("The video has changed. Load it again.")),
         // The job has given up. Only the ladder can still bring this part.
         Some(job) if job.state == JobState::Done && track == EarlyTrack::Video => Err(not_encoded()),
+        _ if app.journal.obstacle().is_some() || app.store.has_stalled_early_jobs().await? => Ok(Found::Unstorable),
         Some(_) => Ok(Found::Job),
-        None => order(app, wanted, video.revision, &jobs, has_had_job).await.map(|()| Found::Nothing),
+        None => order(app, wanted, video.revision, &jobs, has_had_job).await,
     }
 }
 
@@ -120,24 +136,19 @@ async fn order(
     video: Revision,
     near: &[JobRecord],
     has_lost_job: bool,
-) -> Result<(), ApiError> {
+) -> Result<Found, ApiError> {
     let Wanted { id, generation, track, number } = wanted;
     let segments = app.store.plan(id, generation).await?.map_or(0, |plan| plan.early_segments(track));
     if number > segments {
-        return Err(ApiError::not_found("The video has no such segment."));
+        return Err(no_segment());
     }
     // Further requests wait without a job, so those that players give up cause no work.
     let open_jobs = app.store.open_early_jobs(id, generation, track).await?;
     if open_jobs >= open_jobs_max(app) {
-        return Ok(());
+        return Ok(Found::Nothing);
     }
     if app.store.awaited_early_jobs().await? >= QUEUE_FACTOR * open_jobs_max(app) {
-        let detail = "The server is encoding too many videos for their viewers. Try again in a while.";
-        return if open_jobs > 0 || has_lost_job {
-            Ok(())
-        } else {
-            Err(ApiError::busy(detail).with_retry_after_seconds(10))
-        };
+        return if open_jobs > 0 || has_lost_job { Ok(Found::Nothing) } else { Err(too_many()) };
     }
     let others: Vec<_> = near.iter().filter_map(|job| job.kind.early_piece()).collect();
     let piece = EarlyPiece::starting_at(track, number, segments, &others);
@@ -152,7 +163,8 @@ async fn order(
     }
     match app.journal.commit(change.put(job.key(), Expect::Absent, &job)?).await {
         // The change that was faster wakes the caller.
-        Ok(_) | Err(JournalError::Conflict { .. }) => Ok(()),
+        Ok(_) | Err(JournalError::Conflict { .. }) => Ok(Found::Nothing),
+        Err(error) if error.is_outage() => Ok(Found::Unstorable),
         Err(error) => Err(error.into()),
     }
 }
