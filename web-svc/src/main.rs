@@ -67,11 +67,32 @@ async fn run(config: &Config) -> anyhow::Result<()> {
         return Ok(write!(std::io::stdout(), "{report}")?);
     }
     let mut signals = Signals::listen().context("cannot wait for signals")?;
-    let running = tokio::select! {
-        // The service has answered only probes so far. Returning would wait for the threads that load its data.
-        _ = signals.receive() => std::process::exit(0),
-        running = service::start(config) => running?,
-    };
+    loop {
+        let running = tokio::select! {
+            // The service has answered only probes so far. Returning would wait for the threads that load its data.
+            _ = signals.receive() => std::process::exit(0),
+            running = service::start(config) => running?,
+        };
+        announce(config, &running);
+        // The branches that lose are not resumed.
+        let signal = tokio::select! {
+            signal = signals.receive() => signal,
+            failure = running.failure() => return Err(failure.into()),
+            () = running.restart_needed() => {
+                Box::pin(running.stop()).await;
+                continue;
+            }
+        };
+        tracing::info!(signal, "stopping");
+        let failure = running.failure();
+        return tokio::select! {
+            stopped = Box::pin(stop(running, signals, config.stop)) => stopped,
+            failure = failure => Err(failure.into()),
+        };
+    }
+}
+
+fn announce(config: &Config, running: &service::Running) {
     let name = if config.role == Some(Role::Worker) { "web-svc worker" } else { "web-svc" };
     let addresses = [
         ("http", Some(running.address())),
@@ -81,19 +102,11 @@ async fn run(config: &Config) -> anyhow::Result<()> {
     ];
     let lines = addresses.map(|(scheme, address)| address.map(|at| format!("{name} listens on {scheme}://{at}\n")));
     // One write, because a script may close the pipe after the first line.
-    std::io::stdout().write_all(lines.into_iter().flatten().collect::<String>().as_bytes())?;
-    let failure = running.failure();
-    // The branch that loses is not resumed.
-    tokio::select! {
-        stopped = Box::pin(stop_after_signal(running, signals, config.stop)) => stopped,
-        failure = failure => Err(failure.into()),
-    }
+    std::io::stdout().write_all(lines.into_iter().flatten().collect::<String>().as_bytes()).ok();
 }
 
-async fn stop_after_signal(running: service::Running, mut signals: Signals, times: StopArgs) -> anyhow::Result<()> {
-    let signal = signals.receive().await;
+async fn stop(running: service::Running, signals: Signals, times: StopArgs) -> anyhow::Result<()> {
     let mut second_signal = Signals::listen().context("cannot wait for signals")?;
-    tracing::info!(signal, "stopping");
     let deadline = Instant::now() + times.delay() + times.drain_timeout();
     let listeners: Vec<_> = running.tls_address().into_iter().chain([running.address()]).collect();
     let drained = signals.stop(running.stop_state(), times.delay(), Box::pin(running.stop())).await;

@@ -114,6 +114,10 @@ fn render(report: &Report, destination: &Destination) -> String {
         let advice = "`web-svc recover` makes a private video of the intact beginning of each damaged original.";
         lines.push(advice.to_owned());
     }
+    lines.push(
+        "The site is closed. Remove any access that you have removed since this backup, then run `tritonctl site open`."
+            .to_owned(),
+    );
     let key = destination.key.as_ref().map_or_default(|key| format!(" --key-file {}", key.file.display()));
     lines
         .push(format!("To continue these backups, run `tritonctl backup create {destination}{key} --take-over` once."));

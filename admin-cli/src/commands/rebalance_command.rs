@@ -215,10 +215,12 @@ fn replicas(plan: &RebalancePlan) -> String {
 }
 
 fn lost(plan: &RebalancePlan) -> String {
+    let titles: Vec<String> = plan.videos_lost.iter().map(|video| format!("{:?}", video.title)).collect();
+    let videos = if titles.is_empty() { String::new() } else { format!(", with files of {}", titles.join(", ")) };
     match plan.partitions_lost {
         0 => String::new(),
         lost => format!(
-            "the content of {lost} partitions, whose replicas are all on removed nodes: `rebalance losses` lists it, \
+            "content of {lost} partitions that no remaining node has{videos}: `rebalance losses` lists it, \
              `rebalance apply --accept-loss` continues anyway"
         ),
     }

@@ -22,6 +22,8 @@ pub(crate) enum SiteCommand {
     },
     /// Show the steps that follow the setup, each with its state and its guide
     Steps,
+    /// Let everybody in again after a restore. First repeat what `doctor` says is missing
+    Open,
 }
 
 pub(super) async fn run(session: &Session, command: SiteCommand) -> Result<(), Failure> {
@@ -30,6 +32,9 @@ pub(super) async fn run(session: &Session, command: SiteCommand) -> Result<(), F
         SiteCommand::Set { default_visibility } => {
             let patch = SitePatch { default_visibility: Some(Some(default_visibility.into())), ..SitePatch::default() };
             session.output.show(&session.client.edit_site(&patch).await?, render)
+        }
+        SiteCommand::Open => {
+            session.output.show(&session.client.open_site().await?, |_| "The site is open.".to_owned())
         }
         SiteCommand::Steps => {
             session.output.show(&session.client.next_steps().await?, |steps| render_steps(session, *steps))

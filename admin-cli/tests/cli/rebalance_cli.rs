@@ -85,6 +85,7 @@ pub(crate) fn plan(changes: &[&str]) -> RebalancePlan {
         replicas_before: 3,
         replicas_after: 3,
         partitions_lost: 0,
+        videos_lost: Vec::new(),
         nodes: vec![PlannedNode {
             id: node(true).id,
             partitions_before: 0,

@@ -32,7 +32,7 @@ pub use accounts::{Accounts, AccountsConfig};
 pub use audit::{AuditDetail, NotedChange, Unaudited};
 pub use expired_records::ExpiredRecords;
 pub use groups::group_cells::KnownGroups;
-pub use identity::{Identity, Person, socket_user::socket_user};
+pub use identity::{Identity, Person, admin_tokens::admin_tokens_digest, socket_user::socket_user};
 pub use passwords::login_limits::Guesser;
 pub use permission::{
     admitted::{Admitted, Lent, Watchable, who_can_watch},

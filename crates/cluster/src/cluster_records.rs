@@ -5,14 +5,14 @@ use std::sync::Arc;
 use jiff::Timestamp;
 use tokio::sync::broadcast;
 use triton_api::{
-    Generation, RecordKind, VideoId,
+    RecordKind,
     rest::{cluster::BucketUsage, layout::LayoutRecord},
 };
 use triton_metadata::{
     journal::{self, Change, Expect, Journal, JournalError},
     store::{Changed, Snapshot, Store, StoreError, Stored, wait_for_change},
 };
-use triton_records::{RecordKey, TrackSummary, VideoRecord};
+use triton_records::{RecordKey, VideoRecord};
 
 use super::{
     error::ClusterError,
@@ -126,11 +126,6 @@ impl Records {
     pub(super) async fn videos_from(&self, id: &str, limit: u32) -> Result<Vec<VideoRecord>, StoreError> {
         let videos = self.store.list_from::<VideoRecord>("video/", id, limit).await?;
         Ok(videos.into_iter().map(|(_, stored)| stored.value).collect())
-    }
-
-    /// The renditions of a generation.
-    pub(super) async fn tracks(&self, id: VideoId, generation: Generation) -> Result<Vec<TrackSummary>, StoreError> {
-        self.store.tracks(id, generation).await
     }
 
     /// The migration that ended last.

@@ -33,6 +33,8 @@ mod repair;
 #[cfg(test)]
 mod sample;
 mod settings;
+pub mod stored_blobs;
+pub mod watermarks;
 
 use std::sync::Arc;
 
@@ -208,7 +210,8 @@ impl Cluster {
         Ok(())
     }
 
-    async fn probe(&self) {
+    /// Asks all nodes for their state.
+    pub async fn probe(&self) {
         let record = self.layout_record();
         let answers = self.inner.announcer.probe_each(record.nodes()).await;
         self.inner.health.record_probes(&record, answers);

@@ -15,7 +15,8 @@ use super::{Ability, BroadcastRecord, JobKind, JobRecord, JobRules, Piece, Video
 /// Converts a video to its API type; `progress` is that of its current generation. The addresses of media begin with
 /// `prefix`. The fields that depend on the caller are empty.
 pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
-    let published = record.published.as_ref();
+    let playing = record.playing();
+    let published = playing.as_ref();
     let at = |route: &str| format!("{prefix}{}", route.replace("{id}", &record.id.to_string()));
     Video {
         id: record.id,

@@ -17,6 +17,9 @@ impl RecordKey {
     /// The common prefix of the keys of all [`Self::deliveries`].
     pub const DELIVERIES_PREFIX: &str = "cluster/deliveries-";
 
+    /// The key of the record that tells how far the metadata has come, and if the site is closed.
+    pub const WATERMARK: &str = "cluster/watermark";
+
     /// The record of a video.
     pub fn video(id: VideoId) -> GuardedKey {
         GuardedKey(Self(format!("video/{id}")))
@@ -105,6 +108,11 @@ impl RecordKey {
     /// Originals whose video has no record.
     pub fn lost_originals() -> Self {
         Self("cluster/lost-originals".to_owned())
+    }
+
+    /// The number of videos whose files are only on machines that do not answer.
+    pub fn unreachable_videos() -> Self {
+        Self("cluster/unreachable-videos".to_owned())
     }
 
     /// Automatic replacements of storage nodes.

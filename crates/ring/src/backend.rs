@@ -3,8 +3,11 @@
 use std::{collections::BTreeSet, ops::Range, sync::Arc};
 
 use bytes::{Bytes, BytesMut};
-use futures_util::TryStreamExt as _;
-use tokio::{sync::watch, time::Instant};
+use futures_util::{StreamExt as _, TryStreamExt as _};
+use tokio::{
+    sync::{broadcast, watch},
+    time::Instant,
+};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use triton_api::{
     BlobKey, PartitionId,
@@ -20,12 +23,18 @@ use crate::{
     bucket::Bucket, read::blob_stream::Verification,
 };
 
+/// The number of failed reads that wait for their receiver.
+const FAILED_READS_MAX: usize = 256;
+
 /// The store of immutable blobs: on storage nodes, or in S3. Cloning it is cheap; all clones share their limits.
 ///
 /// Both backends keep the same contract (`crates/ring/tests/ring/blob_contract.rs`). A backend that cannot be asked
 /// never counts as one without the blob.
 #[derive(Debug, Clone)]
-pub struct Ring(Backend);
+pub struct Ring {
+    backend: Backend,
+    failed_reads: broadcast::Sender<BlobKey>,
+}
 
 #[derive(Debug, Clone)]
 enum Backend {
@@ -44,26 +53,35 @@ impl Ring {
         tasks: TaskTracker,
         shutdown: CancellationToken,
     ) -> Self {
-        Self(Backend::Nodes(NodeRing::new(caller, layout, limits, tasks, shutdown)))
+        Self::with(Backend::Nodes(NodeRing::new(caller, layout, limits, tasks, shutdown)))
     }
 
     /// Creates a client of the blobs in S3.
     pub fn in_bucket(bucket: Bucket) -> Self {
-        Self(Backend::Bucket(bucket))
+        Self::with(Backend::Bucket(bucket))
+    }
+
+    fn with(backend: Backend) -> Self {
+        Self { backend, failed_reads: broadcast::Sender::new(FAILED_READS_MAX) }
+    }
+
+    /// The keys of the blobs that a read has found absent or damaged. A slow receiver misses some.
+    pub fn failed_reads(&self) -> broadcast::Receiver<BlobKey> {
+        self.failed_reads.subscribe()
     }
 
     /// A client for blobs that will soon be deleted. In S3, they never get the storage class of originals.
     #[must_use]
     pub fn for_temporary_blobs(self) -> Self {
-        match self.0 {
-            Backend::Bucket(bucket) => Self::in_bucket(bucket.without_originals_class()),
-            nodes @ Backend::Nodes(_) => Self(nodes),
+        match self.backend {
+            Backend::Bucket(bucket) => Self { backend: Backend::Bucket(bucket.without_originals_class()), ..self },
+            Backend::Nodes(_) => self,
         }
     }
 
     /// Returns true if new originals get their own storage class in S3. Cheap classes charge for every read.
     pub fn has_class_for_originals(&self) -> bool {
-        matches!(&self.0, Backend::Bucket(bucket) if bucket.has_originals_class())
+        matches!(&self.backend, Backend::Bucket(bucket) if bucket.has_originals_class())
     }
 
     /// Writes a blob, and returns when it is durable. Writing the same content again is not an error.
@@ -80,7 +98,7 @@ impl Ring {
     #[tracing::instrument(level = "debug", skip_all, fields(blob.key = %key, blob.bytes = content.len()))]
     pub async fn put(&self, key: &BlobKey, content: Bytes) -> Result<BlobReceipt, RingError> {
         let (started, len_bytes) = (Instant::now(), content.len() as u64);
-        let written = match &self.0 {
+        let written = match &self.backend {
             _ if len_bytes > BLOB_BYTES_MAX => {
                 Err(RingError::TooLarge { key: key.clone(), len_bytes, bytes_max: BLOB_BYTES_MAX })
             }
@@ -126,13 +144,19 @@ impl Ring {
         verification: Verification,
     ) -> Result<RingRead, RingError> {
         let started = Instant::now();
-        let opened = match &self.0 {
+        let opened = match &self.backend {
             Backend::Nodes(nodes) => nodes.open(key, part, verification).await,
             Backend::Bucket(bucket) => Box::pin(bucket.open_blob(key, part)).await,
         };
         metrics::counter!("triton_ring_reads_total", "outcome" => outcome(&opened)).increment(1);
         metrics::histogram!("triton_ring_read_head_seconds").record(started.elapsed().as_secs_f64());
-        opened
+        let (failed_reads, key) = (self.failed_reads.clone(), key.clone());
+        let report = move |_: &RingError| drop(failed_reads.send(key.clone()));
+        match opened {
+            Ok(read) => Ok(RingRead { stream: read.stream.inspect_err(report).boxed(), ..read }),
+            Err(error @ (RingError::NotFound { .. } | RingError::Corrupt { .. })) => Err(error).inspect_err(report),
+            Err(error) => Err(error),
+        }
     }
 
     /// Reads a whole blob of at most `bytes_max` bytes into memory and checks its hash.
@@ -152,7 +176,7 @@ impl Ring {
     /// Dropping it drops the requests.
     #[tracing::instrument(level = "debug", skip_all, fields(blob.key = %key))]
     pub async fn head(&self, key: &BlobKey) -> Result<BlobHead, RingError> {
-        match &self.0 {
+        match &self.backend {
             Backend::Nodes(nodes) => nodes.head(key).await,
             Backend::Bucket(bucket) => Box::pin(bucket.head_blob(key)).await,
         }
@@ -175,7 +199,7 @@ impl Ring {
     }
 
     async fn head_of_acknowledged(&self, key: &BlobKey) -> Result<BlobHead, RingError> {
-        match &self.0 {
+        match &self.backend {
             Backend::Nodes(nodes) => nodes.head_of_acknowledged(key).await,
             Backend::Bucket(bucket) => Box::pin(bucket.head_blob(key)).await,
         }
@@ -190,7 +214,7 @@ impl Ring {
     /// If it is dropped before it returns, the blob may be deleted or not. Deleting again is safe.
     #[tracing::instrument(level = "debug", skip_all, fields(blob.key = %key))]
     pub async fn delete(&self, key: &BlobKey) -> Result<(), RingError> {
-        let deleted = match &self.0 {
+        let deleted = match &self.backend {
             Backend::Nodes(nodes) => nodes.delete(key).await,
             Backend::Bucket(bucket) => Box::pin(bucket.delete_blob(key)).await,
         };
@@ -200,7 +224,7 @@ impl Ring {
 
     /// Bytes of the blobs that are being written now.
     pub fn write_bytes_in_flight(&self) -> usize {
-        match &self.0 {
+        match &self.backend {
             Backend::Nodes(nodes) => nodes.write_bytes_in_flight(),
             Backend::Bucket(bucket) => bucket.write_bytes_in_flight(),
         }
@@ -245,7 +269,7 @@ impl Ring {
     }
 
     fn nodes(&self) -> Option<&NodeRing> {
-        match &self.0 {
+        match &self.backend {
             Backend::Nodes(nodes) => Some(nodes),
             Backend::Bucket(_) => None,
         }

@@ -67,6 +67,11 @@ notice-account-request =
         [1] Eine Person bittet um ein Konto
        *[other] { $count } Personen bitten um ein Konto
     }
+notice-lost =
+    { $count ->
+        [1] Dateien von „{ $video }“ sind verloren
+       *[other] Dateien von { $count } Videos sind verloren
+    }
 notice-failed =
     { $count ->
         [1] „{ $video }“ konnte nicht verarbeitet werden
@@ -117,3 +122,7 @@ mail-test-subject = Testmail von { $site }
 mail-test = Der Mailserver funktioniert.
 
 trust-title = Dieser Website vertrauen
+
+closed-title = Diese Website ist vorübergehend geschlossen
+closed-text = Ihre Daten wurden aus einer früheren Kopie wiederhergestellt. Sie öffnet, sobald die Administration geprüft hat, wer was sehen darf. Bitte versuche es später noch einmal.
+closed-sign-in = Für die Administration anmelden

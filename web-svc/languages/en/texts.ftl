@@ -71,6 +71,11 @@ notice-account-request =
         [1] One visitor asks for an account
        *[other] { $count } visitors ask for an account
     }
+notice-lost =
+    { $count ->
+        [1] Files of “{ $video }” are lost
+       *[other] Files of { $count } videos are lost
+    }
 notice-failed =
     { $count ->
         [1] “{ $video }” could not be processed
@@ -126,3 +131,7 @@ mail-test = The mail server works.
 ## The title of trust.html.
 
 trust-title = Trust this site
+
+closed-title = This site is closed for now
+closed-text = Its data was restored from an earlier copy. It opens when an administrator has checked who may watch what. Please try again later.
+closed-sign-in = Sign in as an administrator

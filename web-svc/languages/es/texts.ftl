@@ -67,6 +67,11 @@ notice-account-request =
         [1] Una persona solicita una cuenta
        *[other] { $count } personas solicitan una cuenta
     }
+notice-lost =
+    { $count ->
+        [1] Se perdieron archivos de «{ $video }»
+       *[other] Se perdieron archivos de { $count } videos
+    }
 notice-failed =
     { $count ->
         [1] No se pudo procesar «{ $video }»
@@ -117,3 +122,7 @@ mail-test-subject = Correo de prueba de { $site }
 mail-test = El servidor de correo funciona.
 
 trust-title = Confiar en este sitio
+
+closed-title = Este sitio está cerrado por ahora
+closed-text = Sus datos se restauraron desde una copia anterior. Abrirá cuando un administrador haya comprobado quién puede ver qué. Vuelve a intentarlo más tarde.
+closed-sign-in = Iniciar sesión como administrador

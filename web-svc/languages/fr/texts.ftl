@@ -67,6 +67,11 @@ notice-account-request =
         [1] Une personne demande un compte
        *[other] { $count } personnes demandent un compte
     }
+notice-lost =
+    { $count ->
+        [1] Des fichiers de la vidéo « { $video } » sont perdus
+       *[other] Des fichiers de { $count } vidéos sont perdus
+    }
 notice-failed =
     { $count ->
         [1] La vidéo « { $video } » n’a pas pu être traitée
@@ -117,3 +122,7 @@ mail-test-subject = E-mail de test de { $site }
 mail-test = Le serveur de messagerie fonctionne.
 
 trust-title = Faire confiance à ce site
+
+closed-title = Ce site est fermé pour le moment
+closed-text = Ses données ont été restaurées à partir d’une copie antérieure. Il rouvrira quand un administrateur aura vérifié qui peut regarder quoi. Réessayez plus tard.
+closed-sign-in = Se connecter en tant qu’administrateur

@@ -5,6 +5,7 @@ pub(crate) mod events;
 pub mod http;
 pub(crate) mod running_time;
 pub(crate) mod state;
+pub mod watermark;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

@@ -16,7 +16,7 @@ use triton_metadata::{
 use triton_records::ConfirmedTime;
 use triton_ring::Ring;
 
-use super::{http::admission::Admission, running_time::RunningTimeCounter};
+use super::{http::admission::Admission, running_time::RunningTimeCounter, watermark::Gate};
 
 /// A pointer to the parts of a layer, because each middleware clones the state for each request.
 #[derive(Clone)]
@@ -52,6 +52,8 @@ pub struct BaseParts {
     pub(crate) ring: Ring,
     /// Lets new viewers wait during an overload.
     pub(crate) admission: Admission,
+    /// Keeps people out after a restore.
+    pub(crate) gate: Gate,
     /// A unique id of this process. It is never reused.
     pub(crate) process_id: Arc<str>,
     /// The directory for temporary files.

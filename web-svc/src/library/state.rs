@@ -21,7 +21,7 @@ use super::{
         demand::Demand,
         followers::Followers,
         job_summary::{JobSummaries, JobSummary},
-        lifecycle::{backlog::Beginning, forecast::Forecast},
+        lifecycle::{backlog::Beginning, forecast::Forecast, losses::DamagedBlobs},
         watch_positions::PositionWriter,
     },
 };
@@ -51,6 +51,7 @@ pub struct LibraryParts {
     pub(crate) beginning: Beginning,
     /// The times at which the waiting videos will be ready.
     pub(crate) forecast: Forecast,
+    pub(crate) damaged_blobs: DamagedBlobs,
     /// Encodes for viewers while nothing can be stored.
     pub(crate) unstored_pieces: UnstoredPieces,
     /// Runs ffmpeg.

@@ -20,7 +20,10 @@ use crate::{
     operation::{
         Operations,
         machines::{HealthRecorder, QueueGauges},
-        upkeep::{deletion_days::DeletionDays, janitor::Janitor, packing::Packer, recording_times::RecordingTimes},
+        upkeep::{
+            deletion_days::DeletionDays, file_check::FileCheck, janitor::Janitor, packing::Packer,
+            recording_times::RecordingTimes,
+        },
     },
     teaching::{Teaching, comments::sweep::CommentSweep, lti::members::MemberRounds, statistics::Sweeper},
 };
@@ -71,6 +74,7 @@ async fn serve_term(app: &Operations, cluster: &Cluster, term: &mut watch::Recei
         Courier::run(Messages::clone(&app), panics.clone()),
         run_counted(NoticeMailer::new(Messages::clone(&app)), ended.clone(), panics.clone()),
         run_counted(MemberRounds(Teaching::clone(&app)), ended.clone(), panics.clone()),
+        run_counted(FileCheck::new(Library::clone(&app), cluster.clone()), ended.clone(), panics.clone()),
         run_counted(Packer::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(RecordingTimes::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(Sweeper::new(Teaching::clone(&app)), ended.clone(), panics.clone()),

@@ -53,7 +53,7 @@ use self::{
     work_dir::WorkDir,
 };
 use crate::{
-    base::http::admission::Admission,
+    base::{Base, http::admission::Admission, watermark::Gate},
     config::{Config, Role, RtmpAddresses},
     ingest::{
         Ingest,
@@ -64,8 +64,11 @@ use crate::{
     },
     library::{Library, playback::original_server::Sources, search::caption_indexer::CaptionIndexer},
     operation::{
-        Operations, experience,
+        Operations,
+        closing::watermark_keeper::WatermarkKeeper,
+        experience,
         https::{Renewer, routes::HttpsSite},
+        upkeep::file_check,
     },
     service::{move_storage::move_storage, recover::recover},
     teaching::{Teaching, people::tasks::InterruptedTasks, statistics},
@@ -128,12 +131,13 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
     let metadata = Metadata::open(config, process, description(config, process)).await?;
 
     let tasks = TaskTracker::new();
+    let gate = Gate::default();
     let opened = Box::pin(async {
         let start_renewer =
             |(settings, tls)| Renewer::start(settings, tls, metadata.store.clone(), Arc::clone(&metadata.journal));
         let renewer =
             OptionFuture::from(tls.zip(listeners.certificate.clone()).map(start_renewer)).await.transpose()?;
-        Ok((renewer, open_storage::open(config, &metadata, secret.clone(), &tasks, &requests_ended).await?))
+        Ok((renewer, open_storage::open(config, &metadata, secret.clone(), &gate, &tasks, &requests_ended).await?))
     });
     let (renewer, (ring, cluster, node)) = match opened.await {
         Ok(opened) => opened,
@@ -150,6 +154,7 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
         metadata: &metadata,
         accounts,
         ring,
+        gate,
         sources: sources.clone(),
         rtmp_addresses,
         smtp,
@@ -167,6 +172,7 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
     tasks.spawn(sources.serve(source_listener, requests_ended.clone()).boxed());
     if config.role.is_none() {
         // The last requests bring reports, too.
+        tasks.spawn(WatermarkKeeper::new(Base::clone(&app), cluster.clone()).run().boxed());
         tasks.spawn(experience::record_until(app.clone(), requests_ended.clone()).boxed());
         tasks.spawn(statistics::commit_until(Teaching::clone(&app), requests_ended.clone()).boxed());
     }
@@ -279,6 +285,7 @@ fn spawn_tasks(
             .boxed(),
         );
     }
+    tasks.spawn(file_check::follow_failed_reads(Library::clone(app)).boxed());
     if let Some(preparer) = Preparer::new(app, config.speech_model(), &config.live_speech_model, &config.data_dir) {
         tasks.spawn(background::run(preparer, app.shutdown.clone()));
     }
@@ -340,6 +347,11 @@ impl Running {
         }
         let store = self.metadata.store.clone();
         Box::pin(async move { open_storage::moved_to_bucket(&store).await })
+    }
+
+    /// Returns if the metadata has gone back in time. Stop the service then, and start it again.
+    pub fn restart_needed(&self) -> LocalBoxFuture<'static, ()> {
+        Box::pin(recover::at_start::recovery_needed(self.metadata.store.clone()))
     }
 
     /// The state through which a signal fails the service's health checks.

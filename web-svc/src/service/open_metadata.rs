@@ -17,8 +17,7 @@ use uuid::Uuid;
 use super::StartError;
 use crate::{
     config::{self, Config, Role},
-    library::collections::deletion_day,
-    messages::outbox,
+    operation::closing::close_if_older,
 };
 
 /// The parts of this process that need open metadata.
@@ -45,8 +44,7 @@ impl Metadata {
                 let store = Store::open(&path, Durability::Full).await?.with_clock(config.clock.clone());
                 let journal = Arc::new(SqliteJournal::new(store.clone()).with_reserve(reserve));
                 if is_restored {
-                    deletion_day::hold_passed(&store, &*journal).await?;
-                    outbox::restored::silence(&store, &*journal).await?;
+                    close_if_older(&store, &*journal, &[], true).await?;
                 }
                 Ok(Self { store, journal, membership: Membership::alone(own), copies: Some(copies), etcd: None })
             }

@@ -17,8 +17,15 @@ use triton_ring::{Ring, RingLimits, bucket::Bucket};
 use triton_s3::S3Address;
 use uuid::Uuid;
 
-use super::{StartError, description, dirs, open_metadata::Metadata};
-use crate::config::{Config, Role, Storage};
+use super::{
+    StartError, description, dirs,
+    open_metadata::Metadata,
+    recover::at_start::{self, Source},
+};
+use crate::{
+    base::watermark::Gate,
+    config::{Config, Role, Storage},
+};
 
 /// The pause between two checks of a worker for the record of the storage.
 const RECORD_PAUSE: Duration = Duration::from_millis(100);
@@ -41,31 +48,39 @@ pub(super) async fn open(
     config: &Config,
     metadata: &Metadata,
     secret: Option<ClusterSecret>,
+    gate: &Gate,
     tasks: &TaskTracker,
     stop: &CancellationToken,
 ) -> Result<(Ring, Cluster, Option<Node>), StartError> {
     let caller = Caller::new(secret.clone(), trace::outgoing)?;
-    let (journal, store, membership) =
-        (Arc::clone(&metadata.journal), metadata.store.clone(), metadata.membership.clone());
+    let Metadata { journal, store, membership, .. } = metadata;
     if let Some(address) = bucket_address(config, metadata).await? {
         let mut bucket = open_bucket(config, &address).await?;
         // Workers write no originals.
         if config.role != Some(Role::Worker) {
             bucket = with_originals_class(config, bucket).await?;
         }
-        let ring = Ring::in_bucket(bucket.clone());
-        return Ok((
-            ring,
-            Cluster::start_in_bucket(journal, store, caller, config.cluster(), membership, bucket).await?,
-            None,
-        ));
+        let (journal, store, membership) = (Arc::clone(journal), store.clone(), membership.clone());
+        let cluster =
+            Cluster::start_in_bucket(journal, store, caller, config.cluster(), membership, bucket.clone()).await?;
+        at_start::is_older(metadata, &cluster, gate).await?;
+        at_start::recover_if_needed(metadata, Source::Bucket(&bucket)).await?;
+        return Ok((Ring::in_bucket(bucket), cluster, None));
     }
     // This is no error, because the service shares its settings with a move to S3.
     if config.s3.originals_storage_class.is_some() {
         tracing::warn!("--originals-storage-class has no effect, because the videos are not in S3");
     }
     let (node, urls) = start_node(config, &config.storage, secret).await?;
-    let cluster = Cluster::start(journal, store, caller.clone(), config.cluster(), membership, &urls).await?;
+    // A recovery can bring a newer layout, so the cluster starts again after it.
+    let cluster = loop {
+        at_start::recover_if_needed(metadata, Source::Nodes(&caller, &urls)).await?;
+        let (journal, store, membership) = (Arc::clone(journal), store.clone(), membership.clone());
+        let cluster = Cluster::start(journal, store, caller.clone(), config.cluster(), membership, &urls).await?;
+        if !at_start::is_older(metadata, &cluster, gate).await? {
+            break cluster;
+        }
+    };
     let degraded_file = Some(config.data_dir.join("degraded.json"));
     let limits = RingLimits { degraded_file, zone: config.zone.clone(), ..RingLimits::default() };
     Ok((Ring::new(caller, cluster.layout(), limits, tasks.clone(), stop.clone()), cluster, node))

@@ -20,7 +20,7 @@ use crate::{
         table_import, videos,
     },
     messages::{Messages, mail, notices, webhooks},
-    operation::{Operations, experience, https::routes::HttpsSite, machines, transfer},
+    operation::{Operations, closing::closed_site, experience, https::routes::HttpsSite, machines, transfer},
     teaching::{Teaching, comments, lti, moderation, people, statistics},
 };
 
@@ -40,7 +40,9 @@ pub(crate) fn service(
     let accounts = app.accounts.clone();
     let cluster = cluster.clone();
     let tables = move || route_tables(&app, &cluster, readiness.clone());
-    let [open, media, admin, health] = bare_routes::without_descriptions(&tables).map(Router::from);
+    let gate = middleware::from_fn_with_state(player.clone(), closed_site::admit);
+    let routers = bare_routes::without_descriptions(&tables).map(Router::from);
+    let [open, media, admin, health] = routers.map(|router| router.route_layer(gate.clone()));
     let mut service = metrics.leaving_others_to(accounts.require_admin(health.clone())).protect(health);
     let https = https.map(Arc::new);
     if let Some(https) = &https {
@@ -52,7 +54,7 @@ pub(crate) fn service(
     });
     let open = layers::compress_json(accounts.identify(open)).merge(media);
     let admin = accounts.require_admin(admin);
-    let page = site::routes::page::page.with_state(player.clone());
+    let page = site::routes::page::page.layer(gate).with_state(player.clone());
     let mut router = open.merge(admin).merge(service).merge(docs).fallback_service(page);
     if !player.membership.is_alone() {
         router = router.layer(middleware::from_fn_with_state(Arc::clone(&player.journal), outdated_records::hold_back));
@@ -63,7 +65,10 @@ pub(crate) fn service(
     let waiter = player.clone();
     let service = Service::from(router).with_waits(move |uri| playback::routes::live_waits::wait_of(&waiter, uri));
     let service = service.with_fast_path(guard, NAME, move |uri, headers| {
-        if player.journal.is_outdated() { None } else { playback::routes::from_memory::answer(&player, uri, headers) }
+        if player.journal.is_outdated() || !player.gate.is_known_open(&player.store) {
+            return None;
+        }
+        playback::routes::from_memory::answer(&player, uri, headers)
     });
     match https {
         Some(https) => https.redirect_others(service, NAME),

@@ -1,5 +1,6 @@
 //! The person or service behind a request.
 
+pub(crate) mod admin_tokens;
 pub(crate) mod credentials;
 pub(crate) mod group_authority;
 pub(crate) mod new_session;

@@ -53,6 +53,10 @@ pub mod kind {
     pub const MISSED_FILE: &str = "missed-file";
     /// A limit or a fault has ended the broadcast.
     pub const STOPPED: &str = "stopped";
+    /// The storage has lost the uploaded file.
+    pub const LOST_ORIGINAL: &str = "lost-original";
+    /// The storage has lost captions or the chosen poster.
+    pub const LOST_ADDITION: &str = "lost-addition";
     /// A guest link has a password, but everybody can watch without that link.
     pub const PASSWORD_BYPASSED: &str = "password-bypassed";
 }
@@ -63,8 +67,8 @@ pub struct FileNotice {
     /// `location`, `picture-subtitles`, `unreadable-subtitles`, `broadcast-captions`, `spherical`, `recovered`, `waiting`,
     /// `failed-edit`, `missed-file`, `stopped`, `video-track-left-out`, `audio-track-left-out`, `high-frame-rate`, `sound-raised`,
     /// `sound-centred`, `sound-track-changed`, `sound-as-recorded`, `sound-pending`, `sound-partly-quiet`,
-    /// `sound-partly-one-sided`, `sound-drowned`, `channels-left-out`, `interlaced` or `password-bypassed`. Later versions may
-    /// add more.
+    /// `sound-partly-one-sided`, `sound-drowned`, `channels-left-out`, `interlaced`, `password-bypassed`,
+    /// `lost-original` or `lost-addition`. Later versions may add more.
     #[schema(example = "location")]
     pub kind: String,
     /// The fact and the next step, in English.

@@ -24,6 +24,8 @@ pub mod route {
     pub const MACHINE_NAME: &str = "/api/v1/admin/nodes/{node_id}/name";
     /// Process all failed videos again.
     pub const RETRY_FAILED: &str = "/api/v1/admin/jobs/retry";
+    /// Open the site after a restore.
+    pub const OPENING: &str = "/api/v1/admin/opening";
 }
 
 /// The longest name of a machine, in characters.
@@ -128,6 +130,12 @@ pub struct VerdictValues {
     /// A point in time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<Timestamp>,
+    /// The end of the period that begins with `at`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub until: Option<Timestamp>,
+    /// Up to 20 of the videos that the finding is about.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub videos: Vec<VideoName>,
     /// The addresses of nodes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub nodes: Vec<NodeUrl>,
@@ -140,6 +148,20 @@ pub struct VerdictValues {
     /// The space that the disks lack.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missing_bytes: Option<u64>,
+}
+
+/// A video that a finding or a plan names.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct VideoName {
+    /// The id.
+    pub id: VideoId,
+    /// The title.
+    pub title: String,
+}
+
+impl VideoName {
+    /// The most videos that one answer names.
+    pub const LISTED_MAX: usize = 20;
 }
 
 /// A computer with one or more storage nodes. Each node tells which machine it is on.

@@ -22,7 +22,7 @@ pub const NOTICES_MAX: usize = 50;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Notice {
     /// `new-video`, `broadcast`, `shared`, `question`, `reply`, `feedback`, `hand-in`, `due`, `reminder`, `deletion`,
-    /// `failed`, `warning`, `assignment`, `assignment-due`, `assignment-reminder`, `report` or `account-request`.
+    /// `failed`, `lost`, `warning`, `assignment`, `assignment-due`, `assignment-reminder`, `report` or `account-request`.
     /// Later versions add kinds: show `text` for an unknown one.
     #[schema(example = "new-video")]
     pub kind: String,

@@ -26,6 +26,8 @@ codes! {
     CrossSiteRequest = "cross-site-request" in ANY_ROUTE;
     /// A process of the installation is too old for this. Finish the upgrade.
     OlderService = "older-service" in ANY_ROUTE;
+    /// The site is closed after a restore, until an administrator opens it.
+    SiteClosed = "site-closed" in ANY_ROUTE;
     /// The signature is too old, or the clocks differ.
     SignatureExpired = "signature-expired" in ANY_ROUTE;
     /// The request needs the cluster secret.

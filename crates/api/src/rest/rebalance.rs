@@ -4,6 +4,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
+use super::health::VideoName;
 use crate::{BlobKey, Epoch, NodeId, NodeUrl, VideoId};
 
 /// The state of the rebalance.
@@ -147,9 +148,11 @@ pub struct RebalancePlan {
     pub replicas_before: u8,
     /// The number of replicas afterwards.
     pub replicas_after: u8,
-    /// Partitions that lose their content, because all of their replicas are on removed nodes. `apply` refuses this
-    /// without `accept_loss`.
+    /// Partitions with blobs that no remaining node has. `apply` refuses this without `accept_loss`.
     pub partitions_lost: u32,
+    /// Up to 20 of the videos that these blobs belong to.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub videos_lost: Vec<VideoName>,
     /// The effect on each node.
     pub nodes: Vec<PlannedNode>,
     /// The content that the cluster can hold afterwards, counted once. Absent if no node answers.

@@ -32,6 +32,11 @@ impl WebClient {
         self.get(health::route::HEALTH).await
     }
 
+    /// Opens the site after a restore.
+    pub async fn open_site(&self) -> Result<Health, ClientError> {
+        self.post(health::route::OPENING).await
+    }
+
     /// The experience of viewers in the last 24 hours.
     pub async fn experience(&self) -> Result<ExperienceHistory, ClientError> {
         self.get(experience::route::HISTORY).await

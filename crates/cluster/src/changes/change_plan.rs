@@ -112,6 +112,7 @@ pub(crate) fn plan(situation: &Situation, proposal: &Proposal, partitions_lost: 
         replicas_before: effective_replicas(current),
         replicas_after: effective_replicas(next),
         partitions_lost: count(partitions_lost),
+        videos_lost: Vec::new(),
         usable_bytes_after: disks::usable_bytes(situation, &disks::partition_counts(next)),
         warnings,
         nodes,

@@ -2,18 +2,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use futures_util::{FutureExt as _, StreamExt, stream};
+use futures_util::{FutureExt as _, StreamExt, TryStreamExt as _, stream};
 use triton_api::{
     BlobKey, NodeId, Page, PartitionId, VideoId,
     rest::{
         backup::BackupFile,
+        health::VideoName,
         layout::{Layout, LayoutNode, LayoutRecord, NodeState},
         rebalance::{LossQuery, LostBlob},
     },
 };
 use triton_client::NodeClient;
 use triton_placement::partition_of;
-use triton_records::VideoRecord;
+use triton_records::{BlobSet, VideoRecord};
 
 use super::staged::{StagedLayout, StagedNode};
 use crate::{
@@ -60,6 +61,14 @@ pub(crate) fn lost_partitions(
     next.partitions().filter(is_lost).collect()
 }
 
+/// The content that no node has after a change.
+#[derive(Debug, Default)]
+pub(crate) struct Loss {
+    pub(crate) partitions: BTreeSet<PartitionId>,
+    /// Some of the videos that it belongs to.
+    pub(crate) videos: Vec<VideoName>,
+}
+
 /// The input of a search for lost blobs.
 struct Search {
     record: LayoutRecord,
@@ -85,16 +94,49 @@ impl PageStart {
 }
 
 impl Cluster {
-    /// The partitions of which a change would lose content: all of it, or the blobs that the remaining nodes lack.
-    pub(crate) async fn find_lost_partitions(
+    /// The content that a change would lose: whole partitions, or the blobs that the remaining nodes lack.
+    pub(crate) async fn find_loss(
         &self,
         record: &LayoutRecord,
         next: &Layout,
         comparison: &DigestComparison,
-    ) -> BTreeSet<PartitionId> {
+    ) -> Result<Loss, ClusterError> {
         let leaving = nodes_marked_down(record, next);
-        let with_sole_copies = self.partitions_with_sole_copies(record, &leaving, comparison).boxed().await;
-        &lost_partitions(record, next, comparison) | &with_sole_copies
+        let mut loss = Loss { partitions: lost_partitions(record, next, comparison), videos: Vec::new() };
+        loss.partitions.extend(self.partitions_with_sole_copies(record, &leaving, comparison).boxed().await);
+        let goes_now = |id: &NodeId| !is_marked_down(record, *id) || next.node(*id).is_none();
+        // A dead node cannot tell what it has, so only the records can.
+        if !loss.partitions.is_empty() || leaving.iter().any(|id| goes_now(id) && !comparison.lists_all(*id)) {
+            self.add_lacking_blobs(&mut loss, record, &leaving, comparison).boxed().await?;
+        }
+        Ok(loss)
+    }
+
+    /// Adds the blobs that the records need, and that no remaining node has.
+    async fn add_lacking_blobs(
+        &self,
+        loss: &mut Loss,
+        record: &LayoutRecord,
+        leaving: &BTreeSet<NodeId>,
+        comparison: &DigestComparison,
+    ) -> Result<(), ClusterError> {
+        let stored = self.blobs_on_nodes(record, comparison, leaving).await;
+        let remaining: Vec<NodeId> = comparison.nodes().filter(|id| !leaving.contains(id)).collect();
+        let mut videos = self.records.store().all_videos();
+        while let Some(video) = videos.try_next().await? {
+            let mut needs_name = loss.videos.len() < VideoName::LISTED_MAX;
+            for key in self.blob_keys(&video).await?.into_iter().filter(|key| !stored.contains(key)) {
+                let is_news = needs_name || !loss.partitions.contains(&partition_of(&key));
+                // The blob may be newer than the list.
+                if is_news && !self.is_on_any(record, &remaining, &key).await {
+                    loss.partitions.insert(partition_of(&key));
+                    if std::mem::take(&mut needs_name) {
+                        loss.videos.push(VideoName { id: video.id, title: video.title.clone() });
+                    }
+                }
+            }
+        }
+        Ok(())
     }
 
     /// The blobs that metadata refers to and that no node has after the staged changes are applied, in the order of
@@ -139,7 +181,7 @@ impl Cluster {
         // Only the states of the nodes matter here, so the table of the next layout is not computed.
         let next = Layout { nodes: staged.node_list(record.write_layout()), ..record.write_layout().clone() };
         let comparison = self.compare_digests(&record).await;
-        let lost = self.find_lost_partitions(&record, &next, &comparison).await;
+        let lost = self.find_loss(&record, &next, &comparison).await?.partitions;
         let marked_down = nodes_marked_down(&record, &next);
         let others =
             |partition| comparison.nodes_with_blobs(partition).filter(|id| !marked_down.contains(id)).collect();
@@ -149,15 +191,9 @@ impl Cluster {
 
     /// The keys of all blobs that a video owns.
     async fn blob_keys(&self, video: &VideoRecord) -> Result<Vec<BlobKey>, ClusterError> {
-        let mut keys = Vec::new();
-        for set in video.blobs() {
-            let tracks = match set.generation() {
-                Some(generation) => self.records.tracks(video.id, generation).await?,
-                None => Vec::new(),
-            };
-            keys.extend(video.files_of(&set, &tracks).iter().flat_map(BackupFile::blobs));
-        }
-        Ok(keys)
+        let is_stored = |set: &BlobSet| video.check_received().is_ok() && !matches!(set, BlobSet::Note(_));
+        let sets: Vec<BlobSet> = video.blobs().into_iter().filter(is_stored).collect();
+        Ok(self.records.store().needed_files(video, sets).await?.iter().flat_map(BackupFile::blobs).collect())
     }
 
     /// The keys that no remaining node has.
@@ -168,15 +204,15 @@ impl Cluster {
     ) -> stream::BoxStream<'a, (usize, BlobKey)> {
         let candidates = keys.filter(|(_, key)| search.lost.contains(&partition_of(key)));
         let checks = candidates.map(move |(position, key)| async move {
-            let is_lost = !self.is_on_remaining_node(search, &key).await;
+            let remaining = search.remaining.get(&partition_of(&key)).map_or_default(Vec::as_slice);
+            let is_lost = !self.is_on_any(&search.record, remaining, &key).await;
             is_lost.then_some((position, key))
         });
         stream::iter(checks).buffered(REQUESTS_IN_FLIGHT).filter_map(std::future::ready).boxed()
     }
 
-    async fn is_on_remaining_node(&self, search: &Search, key: &BlobKey) -> bool {
-        let nodes = search.remaining.get(&partition_of(key)).into_iter().flatten();
-        for node in nodes.filter_map(|id| search.record.node(*id)) {
+    async fn is_on_any(&self, record: &LayoutRecord, nodes: &[NodeId], key: &BlobKey) -> bool {
+        for node in nodes.iter().filter_map(|id| record.node(*id)) {
             let client = NodeClient::of(&self.inner.caller, node);
             if client.head(key).await.is_ok() {
                 return true;

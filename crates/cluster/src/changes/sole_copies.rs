@@ -110,7 +110,12 @@ impl Cluster {
     }
 
     /// For its first page, a node reads the directory again.
-    async fn list(&self, record: &LayoutRecord, id: NodeId, partition: PartitionId) -> Option<Listing<BlobKey>> {
+    pub(crate) async fn list(
+        &self,
+        record: &LayoutRecord,
+        id: NodeId,
+        partition: PartitionId,
+    ) -> Option<Listing<BlobKey>> {
         let client = NodeClient::of(&self.inner.caller, record.node(id)?);
         let mut listing = Listing { blobs: BTreeSet::new(), deleted: BTreeSet::new() };
         let mut cursor = None::<String>;

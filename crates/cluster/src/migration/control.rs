@@ -17,7 +17,7 @@ use crate::{
     Cluster,
     changes::{
         change_plan::{self, Proposal, Start},
-        loss,
+        loss::{self, Loss},
         staged::{StagedLayout, StagedNode},
     },
     cluster_records::State,
@@ -41,13 +41,16 @@ pub enum ApplyOutcome {
 struct Planned {
     proposal: Option<Proposal>,
     situation: Situation,
-    partitions_lost: usize,
+    loss: Loss,
 }
 
 impl Planned {
     async fn into_plan(self) -> Result<RebalancePlan, ClusterError> {
         let plan = move || match &self.proposal {
-            Some(proposal) => change_plan::plan(&self.situation, proposal, self.partitions_lost),
+            Some(proposal) => RebalancePlan {
+                videos_lost: self.loss.videos,
+                ..change_plan::plan(&self.situation, proposal, self.loss.partitions.len())
+            },
             None => change_plan::empty_plan(&self.situation),
         };
         Ok(tokio::task::spawn_blocking(plan).await?)
@@ -78,13 +81,11 @@ impl Cluster {
         let propose = move || (planner::propose(&situation, &staged, purpose), situation);
         let (proposal, situation) = tokio::task::spawn_blocking(propose).await?;
         let proposal = proposal?;
-        let partitions_lost = match &proposal {
-            Some(proposal) => {
-                self.find_lost_partitions(&situation.record, &proposal.next, &situation.comparison).await.len()
-            }
-            None => 0,
+        let loss = match &proposal {
+            Some(proposal) => self.find_loss(&situation.record, &proposal.next, &situation.comparison).await?,
+            None => Loss::default(),
         };
-        Ok(Planned { proposal, situation, partitions_lost })
+        Ok(Planned { proposal, situation, loss })
     }
 
     /// Plans the staged changes.
@@ -125,7 +126,7 @@ impl Cluster {
         if proposal.start == Start::Blocked {
             return Err(ClusterError::Refused(refusal(&planned.situation).to_owned()));
         }
-        let partitions = planned.partitions_lost;
+        let partitions = planned.loss.partitions.len();
         if partitions > 0 && !request.accept_loss {
             let nodes = loss::nodes_marked_down(record, &proposal.next);
             return Err(ClusterError::Loss { partitions, nodes: nodes.into_iter().collect() });

@@ -170,6 +170,12 @@ impl Presentation {
         }
     }
 
+    /// Leaves out the other renditions.
+    pub fn retain(&mut self, is_kept: impl Fn(&RenditionName) -> bool) {
+        self.video.retain(|rendition| is_kept(&rendition.track.name));
+        self.audio.retain(|rendition| is_kept(&rendition.track.name));
+    }
+
     /// Prepares the playlists of a growing video for all segments that its plan will add.
     #[must_use]
     pub fn expecting(self, plan: &Plan) -> Self {

@@ -231,6 +231,7 @@ fn migrator() -> Migrator {
         migration(18, "lent videos", include_str!("../../../../migrations/0018_lent_videos.sql")),
         migration(19, "channels", include_str!("../../../../migrations/0019_channels.sql")),
         migration(20, "picked loans", include_str!("../../../../migrations/0020_picked_loans.sql")),
+        migration(21, "lost blobs", include_str!("../../../../migrations/0021_lost_blobs.sql")),
     ])
 }
 

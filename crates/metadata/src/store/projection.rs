@@ -249,7 +249,7 @@ async fn put_video_row(transaction: &mut WriteTx, key: &RecordKey, video: &Video
 
 /// The time from which the audience finds the video in lists. A failed video may still play in an earlier generation.
 fn listed_from_ms(video: &VideoRecord) -> i64 {
-    if matches!(video.state, VideoState::Uploading | VideoState::Failed) && video.published.is_none() {
+    if matches!(video.state, VideoState::Uploading | VideoState::Failed) && video.playing().is_none() {
         return i64::MAX;
     }
     video.withheld_until().map_or(0, jiff::Timestamp::as_millisecond)

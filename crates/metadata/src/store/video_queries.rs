@@ -410,7 +410,7 @@ impl Store {
     }
 
     /// Quotes in the texts of people are escaped, so a text with quotes only matches fields.
-    async fn videos_containing(&self, texts: &[&str]) -> Result<Vec<VideoId>, StoreError> {
+    pub(super) async fn videos_containing(&self, texts: &[&str]) -> Result<Vec<VideoId>, StoreError> {
         let query = sqlx::query(
             "SELECT r.key FROM records r WHERE r.key > 'video/' AND r.key < 'video0'
                AND EXISTS (SELECT 1 FROM json_each(?) text WHERE instr(r.value, text.value))",

@@ -72,6 +72,7 @@ pub enum NoticeKind {
     Reminder,
     Deletion,
     Failed,
+    Lost,
     Warning,
     Assignment,
     AssignmentDue,

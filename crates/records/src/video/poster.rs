@@ -32,7 +32,9 @@ impl VideoRecord {
         let published = self.published.as_ref()?;
         let version = match self.shown_poster() {
             Some(name) => name.to_owned(),
-            None if published.poster => published.generation.to_string(),
+            None if published.poster && !self.has_lost_in(published.generation, "poster") => {
+                published.generation.to_string()
+            }
             None => return None,
         };
         Some(format!("{}?v={version}", route::POSTER.replace("{id}", &self.id.to_string())))

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use triton_api::{
-    Generation, Language, ProblemType, Refusal, VideoId,
+    BlobKey, Generation, Language, ProblemType, Refusal, VideoId,
     rest::{
         caption::CAPTIONS_MAX,
         editing::TimeRange,
@@ -89,10 +89,21 @@ pub enum Event<'a> {
     Undeleted,
     /// The note with this name is stored.
     Noted(String),
+    /// A check has found that the storage lacks these blobs, and no others.
+    Checked(BTreeSet<BlobKey>),
     /// The record comes from a backup, together with these blobs.
     Restored(&'a BTreeSet<BlobSet>),
     /// The record may be older than the content of the storage.
     Recovered(&'a FoundVideos),
+}
+
+impl Event<'_> {
+    fn is_possible_during_upload(&self) -> bool {
+        matches!(self, Self::Received(_) | Self::Planned(_) | Self::Recovered(_))
+            || matches!(self, Self::Broadcast(_) | Self::VersionDescribed(..) | Self::EncodeTimeChosen(_))
+            || matches!(self, Self::TranscriptionRequested(Occasion::Upload, _) | Self::SlidesHidden(_))
+            || matches!(self, Self::Described(_) | Self::Reviewed | Self::TranscriptionCancelled | Self::Undeleted)
+    }
 }
 
 pub(super) fn require(holds: bool, reason: &str) -> Result<(), Refusal> {
@@ -116,14 +127,7 @@ impl Media {
 
     /// The media after an event.
     pub(crate) fn after(mut self, event: Event<'_>, now: Timestamp) -> Result<Self, Refusal> {
-        let is_possible_during_upload = matches!(event, Event::Received(_) | Event::Planned(_) | Event::Recovered(_))
-            || matches!(event, Event::Broadcast(_) | Event::VersionDescribed(..) | Event::EncodeTimeChosen(_))
-            || matches!(event, Event::TranscriptionRequested(Occasion::Upload, _) | Event::SlidesHidden(_))
-            || matches!(
-                event,
-                Event::Described(_) | Event::Reviewed | Event::TranscriptionCancelled | Event::Undeleted
-            );
-        if !is_possible_during_upload {
+        if !event.is_possible_during_upload() {
             self.check_received()?;
         }
         self.mend_unnoted_edits();
@@ -210,10 +214,12 @@ impl Media {
             Event::Deleted => self.deleted_at = Some(now),
             Event::Undeleted => self.deleted_at = None,
             Event::Noted(name) => self.note = Some(name),
+            Event::Checked(lost) => self.take_losses(lost, now),
             Event::Restored(blobs) => self.restore(blobs, now)?,
             Event::Recovered(found) => self.recover(found, now)?,
         }
         self.settle_broadcast();
+        self.settle_losses(now);
         self.remember_version(version);
         self.remember_length(length);
         Ok(self)

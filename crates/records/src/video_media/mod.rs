@@ -5,7 +5,7 @@
 //! - `event`: the effect of an [`Event`]. Other code can read the fields, but cannot change them.
 //! - `blobs`: the blobs that the video owns, and those that cannot be made again.
 //! - `work`: the jobs that it still needs. The state follows from them.
-//! - `reach`: the things that viewers get.
+//! - `reach` and `losses`: the things that viewers get.
 //! - `versions`: the meaning of a time that somebody has read from a player.
 //!
 //! The record keeps everything that is derived beside its file, and in the time of that file. The top-level fields have
@@ -23,6 +23,7 @@ mod end_reason;
 mod event;
 mod file_numbers;
 mod former_file;
+mod losses;
 mod moved_captions;
 mod played_lengths;
 mod reach;
@@ -127,6 +128,9 @@ pub struct Media {
     /// Captions and pictures whose place is unknown. Viewers do not get them, but backups do.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     set_aside: BTreeSet<BlobKey>,
+    /// One blob of each file that the storage has lost.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub lost_blobs: BTreeSet<BlobKey>,
     /// The latest changes of the file that have moved watch positions, the latest last.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     switches: Vec<former_file::Switch>,

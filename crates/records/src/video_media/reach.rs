@@ -10,7 +10,7 @@ use triton_api::{
 
 use super::former_file::{Switch, applied};
 use crate::{
-    AvailableCaption, CaptionRecord, Media, PositionRecord,
+    AvailableCaption, BlobSet, CaptionRecord, Media, PositionRecord,
     video::{
         chapters::chapters,
         poster::{frame_ms, is_picture},
@@ -58,7 +58,8 @@ impl Media {
     pub fn shown_poster(&self) -> Option<&str> {
         let (name, timeline) = (self.chosen_poster.as_deref()?, self.timeline());
         let is_kept = frame_ms(name).is_some_and(|frame_ms| self.playing_version().moment_of(frame_ms).is_some());
-        (!timeline.is_cut() || is_picture(name) || is_kept).then_some(name)
+        let is_lost = !self.lost_blobs.is_empty() && self.has_lost(&BlobSet::Poster(name.to_owned()));
+        ((!timeline.is_cut() || is_picture(name) || is_kept) && !is_lost).then_some(name)
     }
 
     /// The captions in the order of their languages. There is one per language; an uploaded one hides an embedded one.
@@ -74,6 +75,9 @@ impl Media {
         });
         let mut all = BTreeMap::new();
         for (record, origin, generation) in uploaded.chain(embedded) {
+            if !self.lost_blobs.is_empty() && self.has_lost_in(generation, &format!("captions/{}", record.file)) {
+                continue;
+            }
             all.entry(&record.language).or_insert(AvailableCaption { record: record.clone(), origin, generation });
         }
         all.into_values().collect()

@@ -110,6 +110,7 @@ const NO_ORIGINAL: &str = "The original of the video is missing.";
 impl Media {
     pub(super) fn restore(&mut self, blobs: &BTreeSet<BlobSet>, now: Timestamp) -> Result<(), Refusal> {
         require(blobs.contains(&BlobSet::Original(self.file_id())), NO_ORIGINAL)?;
+        self.take_losses(BTreeSet::new(), now);
         let playable = |media: &Self| (media.published.is_some(), media.uncut().is_ok());
         let before = playable(self);
         self.retain_blobs(|set| blobs.contains(set));

@@ -53,6 +53,7 @@ impl Media {
             deleted_at: None,
             needs_review: false,
             set_aside: BTreeSet::new(),
+            lost_blobs: BTreeSet::new(),
             switches: Vec::new(),
             file_changes: Vec::new(),
             former_versions: Vec::new(),
@@ -70,7 +71,7 @@ impl Media {
     }
 
     fn can_be_cut(&self, uncut: &Published) -> bool {
-        self.has_chosen_sound(uncut) && !uncut.is_on_request() && !uncut.has_failed()
+        self.has_chosen_sound(uncut) && !uncut.is_on_request() && !uncut.has_failed() && self.is_intact(uncut)
     }
 
     /// The file that the jobs of a generation read. One that plays on request may outlast the start of a replacement.
@@ -214,7 +215,9 @@ impl Media {
     }
 
     fn needs_another_generation(&self) -> bool {
-        self.has_pending_sound() || self.published.as_ref().is_some_and(Published::has_failed)
+        self.has_pending_sound()
+            || self.published.as_ref().is_some_and(Published::has_failed)
+            || self.can_replace_lost_renditions()
     }
 
     /// Leaves the current generation. The video is ready if nothing is missing, and joins the backlog otherwise.

@@ -51,7 +51,12 @@ pub(crate) fn of_video(
         let (collection, by) = (after.collection, after.hand_in.as_ref().and_then(|hand_in| hand_in.sender));
         notices.push(NoticeEntry { collection, by, ..about(NoticeKind::HandIn, collection.map(Recipient::Managers)) });
     }
-    if began(|video| video.state == VideoState::Failed) {
+    if began(|video| video.has_lasting_loss()) {
+        notices.push(NoticeEntry {
+            videos: vec![after.id],
+            ..NoticeEntry::new(NoticeKind::Lost, Recipient::owner_of(after), now)
+        });
+    } else if began(|video| video.state == VideoState::Failed) {
         let to = Recipient::owner_of(after).into_iter().chain(after.watching_sender().map(Recipient::Person));
         notices.push(NoticeEntry { videos: vec![after.id], ..NoticeEntry::new(NoticeKind::Failed, to, now) });
     }

@@ -13,12 +13,12 @@ use triton_api::rest::{
 use triton_http::{background::jittered, error_chain};
 use triton_media::{PipelineError, Plan};
 use triton_metadata::journal::{Change, JournalError};
-use triton_records::{Event, JobKind, JobRecord};
+use triton_records::{Event, JobKind, JobRecord, VideoRecord};
 
 use super::{WorkError, deferred_job, lease::Leased, slides_job, speech_job};
 use crate::{
     ingest::Ingest,
-    library::videos::lifecycle::{Commit, generation, timelines},
+    library::videos::lifecycle::{Commit, generation, losses, timelines},
 };
 
 /// The pause after the first attempt. It doubles with each further one.
@@ -46,6 +46,7 @@ pub(super) async fn failed(app: &Ingest, leased: &Leased, error: &WorkError) -> 
         return retry(app, leased, failures, pause_after(attempts), &error_chain(error)).await;
     }
     let failures = failures + 1;
+    let error = if Box::pin(has_lost_source(app, &leased.job)).await? { &WorkError::LostOriginal } else { error };
     // Retry once, because a broken connection can look like a damaged source.
     if let WorkError::Pipeline(error) = error
         && (failures > 1 || matches!(error, PipelineError::SeekFailed(_)))
@@ -63,6 +64,16 @@ pub(super) async fn failed(app: &Ingest, leased: &Leased, error: &WorkError) -> 
         };
     }
     retry(app, leased, failures, pause_after(failures), &error_chain(error)).await
+}
+
+/// Returns true if the storage has lost the file that the job reads.
+async fn has_lost_source(app: &Ingest, job: &JobRecord) -> Result<bool, WorkError> {
+    let find = async || app.store.video(job.video_id).await?.map(|video| video.value).ok_or(WorkError::Gone);
+    losses::check::<WorkError>(app, &find().await?, &|key| VideoRecord::part_number(key).is_some()).await?;
+    let video = find().await?;
+    // Captions and slides come from the renditions.
+    Ok(video.has_lost_file(video.file_of(job.generation))
+        && !matches!(job.kind, JobKind::Speech(_) | JobKind::Slides(_)))
 }
 
 /// The pause after a number of attempts: at most 64 seconds.
@@ -152,7 +163,9 @@ pub(super) async fn begin_again(app: &Ingest, leased: &Leased, plan: &Plan, erro
 /// operator finds all other causes in the log.
 fn explain(error: &WorkError) -> (FailureCause, String) {
     match error {
-        WorkError::Pipeline(PipelineError::Source(_)) | WorkError::Empty => (FailureCause::File, error.to_string()),
+        WorkError::Pipeline(PipelineError::Source(_)) | WorkError::Empty | WorkError::LostOriginal => {
+            (FailureCause::File, error.to_string())
+        }
         _ => {
             let reason = "The video could not be processed on this server. Try again. If it fails again, ask the \
                           operator to search the log for the cause.";

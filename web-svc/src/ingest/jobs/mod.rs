@@ -34,6 +34,9 @@ pub enum WorkError {
     /// ffmpeg could not read the whole original, because the storage nodes do not answer.
     #[error("the storage nodes that have the original do not answer")]
     SourceUnavailable,
+    /// A part of the original is gone.
+    #[error("{}", triton_records::Media::LOST_ORIGINAL)]
+    LostOriginal,
     /// The storage nodes could not be read or written.
     #[error(transparent)]
     Ring(#[from] RingError),
@@ -68,7 +71,7 @@ impl WorkError {
     fn is_permanent(&self) -> bool {
         match self {
             Self::Pipeline(error) => error.is_permanent(),
-            Self::Empty | Self::CrashesWorkers => true,
+            Self::Empty | Self::CrashesWorkers | Self::LostOriginal => true,
             _ => false,
         }
     }

@@ -15,6 +15,7 @@ use triton_records::{BroadcastEvent, BroadcastRecord, EndReason, Event, Mark, St
 use super::{Slot, commit, ending, report};
 use crate::{
     base::events,
+    base::watermark::{Standing, site_closed},
     ingest::Ingest,
     library::{
         live::stored_segments::{count, count_segments},
@@ -58,6 +59,9 @@ pub(super) async fn check(
     own: Option<VideoId>,
 ) -> Result<(), ApiError> {
     app.membership.require(Feature::Live)?;
+    if app.gate.standing(&app.store).await? != Standing::Open {
+        return Err(site_closed());
+    }
     if !may_send(app, owner, home).await? {
         let detail = "The owner of this stream may no longer upload there. Ask an administrator.";
         return Err(ApiError::new(ProblemType::Forbidden, detail));

@@ -19,7 +19,7 @@ use triton_api::{
 use triton_http::ApiError;
 use triton_metadata::store::Stored;
 use triton_records::{
-    CollectionRecord, LinkRecord, People, VideoCollections, VideoRecord, api_view,
+    CollectionRecord, LinkRecord, Media, People, VideoCollections, VideoRecord, api_view,
     audience::{Use, guests_download, of_video},
 };
 
@@ -131,6 +131,14 @@ fn notices(record: &VideoRecord, collections: &VideoCollections, now: Timestamp)
     let mut add = |kind: &str, message: &str| notices.push(FileNotice::new(kind, message));
     if awaits_sound {
         add(kind::SOUND_PENDING, "The video is being processed with the other sound. Viewers get it when it is ready.");
+    }
+    if record.has_lost_file(&record.original) {
+        add(kind::LOST_ORIGINAL, Media::LOST_ORIGINAL);
+    } else if record.has_lasting_loss() {
+        add(
+            kind::LOST_ADDITION,
+            "The storage has lost captions, the preview image or the new file. Upload them again.",
+        );
     }
     if record.needs_review {
         let message = "This video was recovered, and viewers cannot watch it yet. Check its file, cuts, captions, chapters and \

@@ -7,7 +7,7 @@ use triton_api::{
     Generation, ProblemType, Refusal,
     rest::video::{DownloadChoice, DownloadQuality, Rendition},
 };
-use triton_records::{Download, Published, VideoRecord};
+use triton_records::{Download, Media, Published, VideoRecord};
 
 /// The standing of somebody who may download a video.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -37,6 +37,10 @@ pub(crate) struct Selection {
 /// The file with this quality. The default is the original if the right includes it.
 pub(crate) fn choose(video: &VideoRecord, right: Right, quality: Option<DownloadQuality>) -> Result<Choice, Refusal> {
     let has_original = gets_original(video, right);
+    let is_lost = video.has_lost_file(&video.original);
+    if is_lost && (quality == Some(DownloadQuality::Original) || finished(video).is_none()) {
+        return Err(Refusal::new(ProblemType::NotFound, Media::LOST_ORIGINAL));
+    }
     let pixels_max = match quality {
         None | Some(DownloadQuality::Original) if has_original => {
             return video.check_has_original().map(|()| Choice::Original);
@@ -50,7 +54,7 @@ pub(crate) fn choose(video: &VideoRecord, right: Right, quality: Option<Download
         Some(DownloadQuality::Audio) => None,
     };
     let detail = "The video is not complete yet. Download it when it is ready.";
-    let published = finished(video).ok_or_else(|| Refusal::new(ProblemType::Conflict, detail))?;
+    let published = &finished(video).ok_or_else(|| Refusal::new(ProblemType::Conflict, detail))?;
     let rendition = pixels_max.and_then(|pixels_max| {
         ladder(published).find(|one| short_side(one) <= pixels_max).or_else(|| ladder(published).last())
     });
@@ -63,7 +67,7 @@ pub(crate) fn choose(video: &VideoRecord, right: Right, quality: Option<Download
 /// All files that a person with this right can have: the sizes from the best one down, the sound alone, and the original.
 pub(crate) fn choices(video: &VideoRecord, right: Right) -> Vec<DownloadChoice> {
     let mut choices = Vec::new();
-    if let Some(published) = finished(video) {
+    if let Some(published) = &finished(video) {
         let sizes = ladder(published).map(|one| (DownloadQuality::UpTo(short_side(one)), Some(one)));
         let sound = audio(published).next().map(|_| (DownloadQuality::Audio, None));
         for (quality, rendition) in sizes.chain(sound) {
@@ -80,16 +84,19 @@ pub(crate) fn choices(video: &VideoRecord, right: Right) -> Vec<DownloadChoice> 
 pub(crate) fn gets_original(video: &VideoRecord, right: Right) -> bool {
     let is_uncut = video.shown_download() == Some(Download::Original);
     match right {
+        _ if video.has_lost_file(&video.original) => false,
         Right::Viewer => is_uncut && video.offers_original() && !video.has_pending_edit(),
         Right::UncutOriginal => is_uncut,
         Right::Manager => true,
     }
 }
 
-/// The generation that plays, if it covers the whole video.
-fn finished(video: &VideoRecord) -> Option<&Published> {
-    let is_whole = |published: &&Published| published.growing_since.is_none() && !video.plays_broadcast();
-    video.published.as_ref().filter(is_whole)
+/// The generation that plays, if it covers the whole video, and has lost no sound.
+fn finished(video: &VideoRecord) -> Option<Published> {
+    let tracks = audio(video.published.as_ref()?).count();
+    let is_whole =
+        |one: &Published| one.growing_since.is_none() && !video.plays_broadcast() && audio(one).count() == tracks;
+    video.playing().filter(is_whole)
 }
 
 /// The H.264 renditions, best first. Many programs cannot play AV1.

@@ -71,7 +71,11 @@ impl DownloadFile {
         // The name of the uploaded file is not for viewers.
         let name = format!("{}.{extension}", plain_name(&video.title));
         let is_best = choose(video, Right::Viewer, Some(DownloadQuality::Best)).is_ok_and(|best| best == *choice);
-        if is_best && let Some(Download::Cut(generation, len_bytes)) = video.shown_download() {
+        let is_intact = video.published.as_ref().is_some_and(|published| video.is_intact(published));
+        if is_best
+            && is_intact
+            && let Some(Download::Cut(generation, len_bytes)) = video.shown_download()
+        {
             return Ok(Self { name, len_bytes, id: video.id, kind: Kind::Cut(generation) });
         }
         let index = app.mp4_indexes.of(app, video.id, selection).await?;

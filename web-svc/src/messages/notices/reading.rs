@@ -298,6 +298,10 @@ impl List<'_> {
             (NoticeKind::HandIn, _) => {
                 is_at_home && may(self.caller, Action::Manage, video, collection, self.app.now())
             }
+            (NoticeKind::Lost, _) => {
+                let home = self.app.store.home_of(video).await?;
+                video.has_lasting_loss() && may(self.caller, Action::Watch, video, home.as_ref(), self.app.now())
+            }
             (NoticeKind::Failed, _) => {
                 let home = self.app.store.home_of(video).await?;
                 video.state == VideoState::Failed

@@ -41,7 +41,7 @@ pub(super) fn path(kind: NoticeKind, notice: &Notice) -> String {
         (_, Some(collection)) => format!("/c/{collection}"),
         _ if kind == NoticeKind::Warning => "/machines".to_owned(),
         _ if matches!(kind, NoticeKind::Report | NoticeKind::AccountRequest) => "/moderation".to_owned(),
-        _ if kind == NoticeKind::Failed => "/studio".to_owned(),
+        _ if matches!(kind, NoticeKind::Failed | NoticeKind::Lost) => "/studio".to_owned(),
         _ => notice.channel.as_ref().map_or_else(|| "/videos".to_owned(), ChannelName::page_path),
     }
 }
@@ -60,6 +60,7 @@ pub(super) fn sentence(kind: NoticeKind, notice: &Notice, catalogue: &Catalogue,
         NoticeKind::Reminder => "notice-reminder",
         NoticeKind::Deletion => "notice-deletion",
         NoticeKind::Failed => "notice-failed",
+        NoticeKind::Lost => "notice-lost",
         NoticeKind::Assignment => "notice-assignment",
         NoticeKind::AssignmentDue => "notice-assignment-due",
         NoticeKind::AssignmentReminder => "notice-assignment-reminder",

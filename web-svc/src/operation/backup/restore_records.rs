@@ -23,7 +23,7 @@ use crate::{
     base::events::subscriptions::WebhooksRecord,
     library::{collections::deletion_day, videos::lifecycle},
     operation::{
-        Operations,
+        Operations, closing,
         transfer::{batch::Batch, error::ImportError, import, spool::Spool},
     },
 };
@@ -31,6 +31,8 @@ use crate::{
 /// Records that exist stay as they are, so an interrupted restore can be repeated.
 pub(super) async fn restore(app: &Operations, spool: &mut Spool, restore: RestoreRecord) -> Result<Restored, ApiError> {
     let (files, marks) = check(app, spool).await?;
+    let taken_at = spool.header.exported_at;
+    closing::close_for_backup(app, taken_at, false).await?;
     let mut restored = Restored::default();
     for admits_people in [false, true] {
         let (mut records, mut batch) = (spool.records().await?, Batch::default());
@@ -56,6 +58,7 @@ pub(super) async fn restore(app: &Operations, spool: &mut Spool, restore: Restor
         }
     }
     deletion_day::hold_passed(&app.store, &*app.journal).await?;
+    closing::close_for_backup(app, taken_at, true).await?;
     // This is one change, because the user of a laptop loses the right to restore with it.
     let end = app.accounts.protection().await?.unwrap_or_default();
     let finished = RestoreRecord { finished: true, ..restore };

@@ -1,8 +1,9 @@
 //! Collects the facts for the verdicts from the store and the storage nodes.
 
+use jiff::Timestamp;
 use serde::{Deserialize, de::DeserializeOwned};
 use triton_api::rest::{
-    health::{QueuedVideo, VideoQueue},
+    health::{QueuedVideo, VideoName, VideoQueue},
     video::{EncodeTime, VideoState},
 };
 use triton_cluster::Cluster;
@@ -14,11 +15,12 @@ use super::{
     health_recorder::SpaceHistory,
     hosts,
     names::MachineNames,
-    verdicts::{Facts, Services},
+    verdicts::{Facts, Losses, Services},
 };
 use crate::{
+    base::watermark,
     messages::mail::trouble::Trouble,
-    operation::{Operations, https::Https},
+    operation::{Operations, https::Https, upkeep::file_check::unreachable_videos},
 };
 
 /// The number of videos that the queue shows of each state.
@@ -28,6 +30,11 @@ const VIDEOS_PER_STATE: u32 = 3;
 #[derive(Deserialize)]
 struct LostOriginals {
     videos: u64,
+}
+
+#[derive(Deserialize)]
+struct Created {
+    created_at: Timestamp,
 }
 
 pub(super) async fn collect(app: &Operations, cluster: &Cluster) -> Result<Facts, ApiError> {
@@ -58,6 +65,9 @@ pub(super) async fn collect(app: &Operations, cluster: &Cluster) -> Result<Facts
         history: history.unwrap_or_default().samples,
         last_backup: read(app, RecordKey::last_backup()).await?,
         lost_originals: lost.map_or(0, |lost| lost.videos),
+        losses: losses(app).await?,
+        gap: watermark::read(&app.store).await?.and_then(|record| record.value.gap),
+        first_video_at: app.store.list::<Created>("video/", 1).await?.pop().map(|(_, video)| video.value.created_at),
         unfinished,
         mail_trouble: Trouble::shown(&app.store).await?,
         needs_optimised_build: env!("OPT_LEVEL") == "0" && app.accounts.is_protected().await?,
@@ -66,6 +76,24 @@ pub(super) async fn collect(app: &Operations, cluster: &Cluster) -> Result<Facts
 
 async fn read<T: DeserializeOwned>(app: &Operations, key: RecordKey) -> Result<Option<T>, StoreError> {
     Ok(app.store.get(&key).await?.map(|stored| stored.value))
+}
+
+async fn losses(app: &Operations) -> Result<Losses, StoreError> {
+    let mut losses = Losses { unreachable_videos: unreachable_videos(&app.store).await?, ..Losses::default() };
+    let ids = app.store.videos_with_losses().await?;
+    for (position, id) in ids.iter().enumerate() {
+        if losses.names.len() == VideoName::LISTED_MAX {
+            // After the loss of a whole disk, reading the others would take too long.
+            losses.videos += (ids.len() - position) as u64;
+            break;
+        }
+        let video = app.store.video(*id).await?.map(|video| video.value);
+        if let Some(video) = video.filter(|video| video.deleted_at.is_none() && video.has_lasting_loss()) {
+            losses.videos += 1;
+            losses.names.push(VideoName { id: *id, title: video.title });
+        }
+    }
+    Ok(losses)
 }
 
 fn services(app: &Operations) -> Services {

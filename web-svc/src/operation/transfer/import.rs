@@ -25,8 +25,9 @@ use triton_records::{Assignments, CollectionRecord, Deflated, HistoryRecord, Job
 
 use super::{batch::Batch, error::ImportError, import_progress::Progress, record_limits, spool::Spool};
 use crate::{
+    base::watermark::{self, Gap},
     library::{collections::deletion_day, videos::watch_positions},
-    operation::Operations,
+    operation::{Operations, closing},
 };
 
 /// Imports a checked file. The nodes of its layout join unless `nodes` is `None`; `nodes` contains new addresses of
@@ -51,11 +52,19 @@ pub(super) async fn import(
         Some(nodes) => cluster.adopt_nodes(&spool.header.layout, nodes).await?,
         None => 0,
     };
+    let gap = closing::gap_of_export(app, cluster, spool.header.exported_at).await?;
+    if let Some(gap) = gap {
+        watermark::raise(&app.store, &*app.journal, |record| record.close(gap)).await?;
+    }
     let importer = Importer { app, progress, batch: Batch::default(), imported: 0, skipped: 0 };
     let written = importer.all(spool).await?;
     // Only now, because the import of a laptop without accounts needs the rights of its user until the end.
     if has_people && let Some(protection) = app.accounts.protection().await? {
         app.journal.commit(protection).await?;
+    }
+    // The recovery needs all records, and restarts the service.
+    if let Some(gap) = gap {
+        watermark::raise(&app.store, &*app.journal, |record| record.close(Gap { is_recovered: false, ..gap })).await?;
     }
     let MetadataImport { imported, skipped, .. } = written;
     tracing::info!(imported, skipped, nodes_added, "metadata was imported");

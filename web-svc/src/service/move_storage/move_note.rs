@@ -7,7 +7,10 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 use triton_api::NodeId;
-use triton_cluster::in_s3::ownership::{MOVE_NOTE, Marker};
+use triton_cluster::{
+    in_s3::ownership::{MOVE_NOTE, Marker},
+    watermarks::WATERMARK_NOTE,
+};
 use triton_ring::bucket::{Bucket, BucketError};
 use triton_s3::STORAGE_MARKER;
 use uuid::Uuid;
@@ -57,6 +60,7 @@ pub(super) async fn write_first_marker(bucket: &Bucket) -> Result<(), BucketErro
 
 /// The note goes last, because a repeated deletion needs it.
 pub(super) async fn delete_notes(bucket: &Bucket) -> Result<(), BucketError> {
+    bucket.delete_note(WATERMARK_NOTE).await?;
     bucket.delete_note(STORAGE_MARKER).await?;
     bucket.delete_note(MOVE_NOTE).await
 }

@@ -8,10 +8,11 @@ use triton_api::{
     BlobHash, NodeUrl,
     rest::{
         layout::{LayoutRecord, NodeState},
-        storage::InventoryEntry,
+        storage::{InventoryEntry, Watermark},
     },
 };
 use triton_client::{Caller, ClientError, NodeClient};
+use triton_cluster::watermarks::watermark_in;
 use triton_records::{BlobSet, FoundFiles, FoundVideos};
 use triton_ring::{
     Ring, RingError,
@@ -28,6 +29,7 @@ const NOTE_BYTES_MAX: u64 = 1 << 20;
 pub(super) struct Inventory {
     pub(super) place: Place,
     pub(super) videos: FoundVideos,
+    pub(super) watermarks: Vec<Watermark>,
 }
 
 /// The storage that was asked.
@@ -43,14 +45,16 @@ impl Inventory {
     pub(super) async fn read(caller: &Caller, urls: &[NodeUrl]) -> Result<Self, RecoverError> {
         let failed = |url: &NodeUrl, source| RecoverError::Node { url: url.clone(), source: Box::new(source) };
         let (mut addresses, mut layouts, mut failure) = (HashMap::new(), Vec::new(), RecoverError::Unused);
+        let mut watermarks = Vec::new();
         for url in urls {
             let answer = async {
                 let client = NodeClient::preferring_tls(caller, url).await?;
-                Ok((client.info().await?.id, client.layout().await?))
+                Ok((client.info().await?, client.layout().await?))
             };
             match answer.await {
-                Ok((id, layout)) => {
-                    addresses.insert(id, url);
+                Ok((info, layout)) => {
+                    addresses.insert(info.id, url);
+                    watermarks.extend(info.watermark);
                     layouts.extend(layout);
                 }
                 Err(error) => failure = failed(url, error),
@@ -70,7 +74,7 @@ impl Inventory {
                 spare_nodes = spare_nodes.checked_sub(1).ok_or_else(|| failed(url, error))?;
             }
         }
-        Ok(Self { place: Place::Nodes(Box::new(layout)), videos })
+        Ok(Self { place: Place::Nodes(Box::new(layout)), videos, watermarks })
     }
 
     /// Lists the blobs and the tombstones in S3.
@@ -102,7 +106,8 @@ impl Inventory {
         if videos.is_empty() && bucket.is_empty().await? {
             return Err(RecoverError::Unused);
         }
-        Ok(Self { place: Place::Bucket(bucket), videos })
+        let watermarks = Vec::from_iter(watermark_in(&bucket).await?);
+        Ok(Self { place: Place::Bucket(bucket), videos, watermarks })
     }
 }
 

@@ -27,7 +27,12 @@ use super::{
     found_files::{Inventory, Place},
     report::{Origin, Report},
 };
-use crate::{library::collections::deletion_day, messages::outbox};
+use crate::{
+    base::watermark::{self, Gap},
+    library::collections::deletion_day,
+    messages::outbox,
+    operation::closing::close_if_older,
+};
 
 /// A withheld video skips this many access epochs, so that the grants from after the copy end, too.
 const LOST_EPOCHS_MAX: u32 = 10_000;
@@ -41,10 +46,14 @@ pub(super) struct Records<'a> {
 impl Records<'_> {
     /// Other processes may be using current records, so only those change that the storage proves to be old.
     pub(super) async fn mend(&self, inventory: Inventory, mut report: Report) -> Result<Report, RecoverError> {
-        let is_outdated = report.origin != Origin::Current;
-        if !is_outdated && self.store.unfinished(WorkKind::Restore).await?.is_some() {
+        if report.origin == Origin::Current && self.store.unfinished(WorkKind::Restore).await?.is_some() {
             return Err(RecoverError::Restoring);
         }
+        close_if_older(self.store, self.journal, &inventory.watermarks, report.origin != Origin::Current).await?;
+        if report.origin == Origin::Current && watermark::needs_recovery(self.store).await? {
+            report.origin = Origin::Older;
+        }
+        let is_outdated = report.origin != Origin::Current;
         self.mend_storage(inventory.place, &mut report).await?;
         deletion_day::hold_passed(self.store, self.journal).await?;
         if is_outdated {
@@ -84,6 +93,9 @@ impl Records<'_> {
             }
         }
         self.journal.commit(Change::new().delete(RecordKey::lost_originals(), Expect::Anything)).await?;
+        if is_outdated {
+            watermark::raise(self.store, self.journal, |record| finish(&mut record.gap, report.origin)).await?;
+        }
         Ok(report)
     }
 
@@ -91,6 +103,8 @@ impl Records<'_> {
     async fn mend_storage(&self, place: Place, report: &mut Report) -> Result<(), RecoverError> {
         match (place, StorageRecord::read(self.store).await?.map(|stored| stored.value)) {
             (Place::Nodes(_), Some(StorageRecord::Nodes(_))) if report.origin == Origin::Current => {}
+            (Place::Nodes(known), Some(StorageRecord::Nodes(own)))
+                if report.origin == Origin::Older && own.rank() >= known.rank() => {}
             (Place::Nodes(layout), None | Some(StorageRecord::Nodes(_))) => {
                 report.was_migrating = layout.next.is_some();
                 let layout = LayoutRecord::settled(layout.current);
@@ -194,6 +208,15 @@ impl Records<'_> {
     async fn exists(&self, key: &RecordKey) -> Result<bool, RecoverError> {
         Ok(self.store.get::<IgnoredAny>(key).await?.is_some())
     }
+}
+
+/// The site stays closed, unless it has begun without any records. Its videos are all private then.
+fn finish(gap: &mut Option<Gap>, origin: Origin) {
+    *gap = match origin {
+        Origin::Nothing => None,
+        Origin::Copy(time) => gap.map(|gap| Gap { from: gap.from.or(Some(time)), is_recovered: true, ..gap }),
+        Origin::Current | Origin::Older => gap.map(|gap| Gap { is_recovered: true, ..gap }),
+    };
 }
 
 /// The record of a video of which only the id is known. The id contains the time of the upload.

@@ -4,6 +4,7 @@
 //! Tombstones tell what was deleted on purpose. The recovery works on a draft, which replaces the catalog last.
 #![expect(clippy::result_large_err, reason = "the command fails at most once")]
 
+pub(super) mod at_start;
 mod choose_catalog;
 mod found_files;
 mod mend_records;
@@ -69,7 +70,7 @@ pub enum RecoverError {
     #[error("a restore is not finished here: start web-svc, and repeat `tritonctl backup restore` instead")]
     Restoring,
     /// Videos could be overlooked, or seem shorter than they are.
-    #[error("the storage node {url} does not list its content: {source}. Start it, and run this command again")]
+    #[error("the storage node {url} does not list its content: {source}. Start it, and try again")]
     Node { url: NodeUrl, source: Box<ClientError> },
     /// The records cannot be read.
     #[error("{}", error_chain(.0))]
@@ -99,7 +100,7 @@ pub async fn recover(config: &Config) -> Result<String, RecoverError> {
             report?
         }
     };
-    Ok(report.to_string())
+    Ok(format!("{report}{}", if report.needs_take_over { "" } else { "You can start web-svc now.\n" }))
 }
 
 async fn read_inventory(config: &Config) -> Result<Inventory, RecoverError> {

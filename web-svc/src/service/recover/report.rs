@@ -5,12 +5,17 @@ use std::{fmt, path::PathBuf};
 use jiff::Timestamp;
 use triton_api::VideoId;
 
+const CLOSED: &str = "Later changes are undone, so the site is closed, and all sessions have ended.\nSign in as an \
+                      administrator, remove any access that you had removed since, and run `tritonctl site open`.";
+
 /// The records with which a recovery began.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) enum Origin {
     /// The catalog was good, or the records are in etcd.
     #[default]
     Current,
+    /// The records were restored before the recovery.
+    Older,
     /// A copy of this time.
     Copy(Timestamp),
     /// There was no good copy.
@@ -41,13 +46,10 @@ impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.origin {
             Origin::Current => writeln!(f, "The metadata is not damaged, and stays in use.")?,
-            Origin::Copy(time) => writeln!(
-                f,
-                "The catalog is now its copy of {} UTC. All sessions have ended.\nWarning: later changes are undone, \
-                 revocations too. Check removed people, changed passwords, revoked tokens, ended links and who may \
-                 watch each video.",
-                time.strftime("%Y-%m-%d %H:%M:%S")
-            )?,
+            Origin::Older => writeln!(f, "The metadata is older than the storage. {CLOSED}")?,
+            Origin::Copy(time) => {
+                writeln!(f, "The catalog is now its copy of {} UTC. {CLOSED}", time.strftime("%Y-%m-%d %H:%M:%S"))?;
+            }
             Origin::Nothing => writeln!(
                 f,
                 "There is no good copy of the catalog. The new one has no accounts, titles or links. If you have a \
@@ -79,8 +81,8 @@ impl fmt::Display for Report {
             writeln!(f, "Warning: a rebalance was running. Repeat your last `tritonctl node` command.")?;
         }
         if self.needs_take_over {
-            return writeln!(f, "Make sure that no other installation uses this prefix, and run `web-svc take-over`.");
+            writeln!(f, "Make sure that no other installation uses this prefix, and run `web-svc take-over`.")?;
         }
-        writeln!(f, "You can start web-svc now.")
+        Ok(())
     }
 }

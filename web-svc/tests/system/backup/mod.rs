@@ -1,5 +1,6 @@
 //! Backups, restores and recoveries with real processes, a real etcd and a real S3 server.
 
+mod closed_site;
 mod damage;
 mod edited_videos;
 mod encrypted_backups;

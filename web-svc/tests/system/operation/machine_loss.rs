@@ -1,8 +1,10 @@
 //! Four machines with three nodes each, and no zones. One of them dies.
 
 use futures_util::future::join_all;
-use triton_api::rest::layout::NodeState;
-use triton_testkit::{StorageNode, clips, eventually};
+use triton_api::rest::{
+    cluster::NodeHealth, health::VideoName, layout::NodeState, rebalance::ApplyRequest, video::VideoState,
+};
+use triton_testkit::{StorageNode, WebService, clips, eventually};
 
 use super::{
     changing_cluster::{BackgroundViewer, with_video},
@@ -47,4 +49,34 @@ async fn dead_machine_is_replaced_in_one_change_while_videos_play_and_arrive() {
     }
     client.remove_machine(fixture.nodes[0].id, false).await.unwrap();
     assert_eq!(client.rebalance_plan().await.unwrap().changes.len(), DISKS);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn dead_nodes_with_the_only_copies_of_a_video_are_not_removed() {
+    let start =
+        |number| StorageNode::start_with(None, move |program| program.args(["--machine", &format!("m{number}")]));
+    let mut nodes = join_all((0..3).map(start)).await;
+    let web = WebService::start_on(&nodes.iter().map(|node| node.url.clone()).collect::<Vec<_>>(), &[]).await;
+    nodes[0].process.kill();
+    let dir = tempfile::tempdir().unwrap();
+    let id = web.upload(&clips::clip(dir.path(), "lesson.mp4", 1, "160x90")).await.id;
+    let title = web.ready(id, READY_DEADLINE).await.title;
+    nodes[1].process.kill();
+    nodes[2].process.kill();
+    nodes[0].restart().await;
+
+    let client = web.client();
+    eventually(READY_DEADLINE, || async {
+        let health = client.health().await.unwrap();
+        let is_first_up =
+            health.machines.iter().flat_map(|machine| &machine.nodes).any(|node| node.health == NodeHealth::Up);
+        is_first_up && health.summary.code == "videos-unavailable"
+    })
+    .await;
+    assert_eq!(client.video(id).await.unwrap().state, VideoState::Ready, "silent machines prove no loss");
+    assert_eq!(client.plan_remove_node(nodes[1].id, true).await.unwrap().videos_lost, [VideoName { id, title }]);
+    client.remove_node(nodes[1].id, true).await.unwrap();
+    client.remove_node(nodes[2].id, true).await.unwrap();
+    let refusal = client.rebalance_apply(ApplyRequest::default()).await.unwrap_err().to_string();
+    assert!(refusal.contains("of 1024 partitions"), "{refusal}");
 }

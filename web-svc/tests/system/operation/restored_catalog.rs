@@ -25,7 +25,7 @@ fn copy_catalog(from: &Path, to: &Path) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn newer_originals_survive_an_older_catalog_and_the_operator_is_told() {
+async fn newer_originals_survive_an_older_catalog_that_no_watermark_exposes() {
     let [older, newer] = [(); 2].map(|()| tempfile::tempdir().unwrap());
     let mut web = WebService::start(&["--orphan-interval-seconds", "1", "--orphan-age-seconds", "1"]).await;
     web.process.kill();
@@ -38,6 +38,7 @@ async fn newer_originals_survive_an_older_catalog_and_the_operator_is_told() {
     copy_catalog(&web.data_dir(), newer.path());
 
     copy_catalog(older.path(), &web.data_dir());
+    fs::remove_file(web.data_dir().join("node/watermark.json")).ok();
     web.restart().await;
     let (client, node) = (web.client(), web.node());
     assert!(web.videos().await.is_empty());
@@ -55,6 +56,7 @@ async fn newer_originals_survive_an_older_catalog_and_the_operator_is_told() {
 
     web.process.kill();
     copy_catalog(newer.path(), &web.data_dir());
+    fs::remove_file(web.data_dir().join("node/watermark.json")).ok();
     web.restart().await;
     let download = reqwest::get(format!("{}/api/v1/videos/{id}/download", web.origin)).await.unwrap();
     assert!(download.bytes().await.unwrap() == fs::read(clip).unwrap());

@@ -7,6 +7,7 @@ mod deferred_videos;
 mod early_renditions;
 mod file_details;
 mod lifecycle;
+mod lost_files;
 mod originals;
 mod playing_while_encoding;
 mod quiet_videos;

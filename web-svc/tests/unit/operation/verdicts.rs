@@ -111,6 +111,16 @@ fn full_failing_or_starting_nodes_cannot_take_over() {
 }
 
 #[test]
+fn one_copy_without_a_backup_is_a_warning_after_a_week() {
+    for (machines, days, severity) in [(1, 6, Severity::Good), (1, 7, Severity::Warning), (3, 7, Severity::Good)] {
+        let mut facts = installation(&["a", "b", "c"][..machines], 3);
+        facts.last_backup = None;
+        facts.first_video_at = Some(facts.now - jiff::SignedDuration::from_hours(24 * days));
+        assert_eq!(judge(&facts).summary.severity, severity, "{machines} machines after {days} days");
+    }
+}
+
+#[test]
 fn worst_finding_comes_first_and_is_the_summary() {
     let mut facts = installation(&["a", "b", "c"], 3);
     assert_eq!((judge(&facts).summary.text.as_str(), codes(&facts).len()), ("Every video is safe.", 0));

@@ -6,6 +6,7 @@ mod edit_queries;
 pub(super) mod hand_in_queries;
 pub(super) mod list_viewer;
 pub(super) mod loan_queries;
+mod loss_queries;
 mod managers;
 mod owner_queries;
 mod stream_queries;

@@ -69,6 +69,12 @@ impl Store {
         Ok(Some(stored))
     }
 
+    /// Like [`Self::get_often`], but it returns `None` instead of waiting for the database.
+    pub fn get_cached<T: Clone + 'static>(&self, key: &RecordKey) -> Option<Option<Stored<T>>> {
+        let Some(record) = self.feed.caches.records.get(key).ok()? else { return Some(None) };
+        record.decoded.get()?.downcast_ref().cloned().map(Some)
+    }
+
     /// A number that grows when any comment or its author may have changed. `None` during such a change.
     pub fn comments_version(&self) -> Option<u64> {
         let state = self.feed.caches.records.lock();
@@ -86,9 +92,9 @@ impl Store {
         let entry =
             row.map(|row| Arc::new(Record { revision: row.get(0), json: row.get(1), decoded: OnceLock::new() }));
         // Anybody can request other keys that do not exist. Caching them would evict the real ones.
-        if is_hot(key)
-            && (entry.is_some() || matches!(key.kind(), RecordKind::Site | RecordKind::Comment | RecordKind::Channel))
-        {
+        let is_own_key =
+            matches!(key.kind(), RecordKind::Site | RecordKind::Comment | RecordKind::Channel | RecordKind::Cluster);
+        if is_hot(key) && (entry.is_some() || is_own_key) {
             cache.insert(key, entry.clone(), changes);
         }
         Ok(entry)
@@ -138,7 +144,9 @@ impl HotRecords {
 
 fn is_hot(key: &RecordKey) -> bool {
     use RecordKind::{Collection, Entries, Lti, Session, Token, Video};
-    affects_comments(key) || matches!(key.kind(), Video | Collection | Entries | Session | Token | Lti)
+    affects_comments(key)
+        || matches!(key.kind(), Video | Collection | Entries | Session | Token | Lti)
+        || key.as_str() == RecordKey::WATERMARK
 }
 
 /// Visitors read the names of channels above comments, unless the site has turned channels off.

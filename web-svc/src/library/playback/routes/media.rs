@@ -316,8 +316,11 @@ pub(crate) async fn presentation(
     let video = find(app, id).await?.value;
     backlog::hurry(app, &video);
     let captions = video.shown_captions().into_iter().map(|available| text_rendition(available.record)).collect();
-    let published = video.published.clone().ok_or_else(not_playable)?;
-    let presentation = playback::presentation::read(app, id, &published, choice).await?.ok_or_else(not_playable)?;
+    let published = video.playing().ok_or_else(not_playable)?;
+    let mut presentation = playback::presentation::read(app, id, &published, choice).await?.ok_or_else(not_playable)?;
+    if !video.lost_blobs.is_empty() && published.growing_since.is_none() && !published.is_on_request() {
+        presentation.retain(|name| published.renditions.iter().any(|readable| readable.name == name.as_str()));
+    }
     Ok((presentation.with_captions(captions), published))
 }
 

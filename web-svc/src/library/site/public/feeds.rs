@@ -93,7 +93,7 @@ impl Feed {
 
     pub(crate) async fn into_xml(self, app: &Library, origin: &str) -> Result<String, StoreError> {
         let mut items = String::new();
-        for video in self.videos.iter().filter(|video| video.published.is_some()) {
+        for video in self.videos.iter().filter(|video| video.playing().is_some()) {
             let home = app.store.home_of(video).await?;
             let channel = channels::name_of(app, video.channel_owner()).await?;
             items.push_str(&item(video, home.as_ref(), channel.as_ref(), origin, app.now()));

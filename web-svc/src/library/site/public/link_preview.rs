@@ -114,7 +114,7 @@ fn video_tags(site: &Site, video: &OpenVideo, origin: &str) -> Tags {
         tags.name("author", &channel.name);
         tags.alternate(RSS, &format!("{origin}{}", channel.feed_path()));
     }
-    if let Some(published) = &record.published {
+    if let Some(published) = record.playing() {
         // Chats that support this play the video inside the preview.
         tags.property("og:video:url", &format!("{origin}/embed/{}", record.id));
         tags.property("og:video:type", "text/html");

@@ -127,7 +127,7 @@ fn entry(address: &str, details: &str) -> String {
 /// The schema fixes the order of the elements. `None` without a poster, which it requires.
 fn video_details(OpenVideo { record, published_at, channel, .. }: &OpenVideo, origin: &str) -> Option<String> {
     let description = if record.description.trim().is_empty() { &record.title } else { &record.description };
-    let duration_s = record.published.as_ref()?.duration_ms.div_ceil(1000);
+    let duration_s = record.playing()?.duration_ms.div_ceil(1000);
     let details = [
         ("thumbnail_loc", Some(format!("{origin}{}", record.poster_path()?))),
         ("title", Some(summary(&record.title, TITLE_CHARS_MAX))),

@@ -10,7 +10,7 @@ const DESCRIPTION_CHARS_MAX: usize = 1_000;
 pub(super) fn of_video(video: &OpenVideo, origin: &str) -> Option<String> {
     let record = &video.record;
     let address = format!("{origin}/v/{}", record.id);
-    let duration_s = record.published.as_ref()?.duration_ms.div_ceil(1000);
+    let duration_s = record.playing()?.duration_ms.div_ceil(1000);
     let description = if record.description.trim().is_empty() { &record.title } else { &record.description };
     let author = video.channel.as_ref().map(
         |channel| json!({"@type": "Person", "name": channel.name, "url": format!("{origin}{}", channel.page_path())}),

@@ -33,6 +33,9 @@ pub(crate) async fn plan(app: &Library, video: &VideoRecord) -> Result<Result<Pl
         return Ok(plan.map_err(Refusal::invalid));
     }
     let file = video.file_in_work();
+    if video.has_lost_file(file) {
+        return Ok(Err(Refusal::new(ProblemType::Conflict, Media::LOST_ORIGINAL)));
+    }
     let source = app.sources.open(file.id(video.id), file.len_bytes);
     let plan = async {
         let planner = if file.keeps_sound { app.planner().keeping_sound() } else { app.planner() };

@@ -10,6 +10,7 @@ pub(crate) mod cuts;
 pub(crate) mod deletion;
 pub(crate) mod forecast;
 pub(crate) mod generation;
+pub(crate) mod losses;
 pub(crate) mod queue_limit;
 pub(crate) mod timelines;
 

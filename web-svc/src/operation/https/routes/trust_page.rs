@@ -16,11 +16,10 @@ use triton_api::rest::certificate::route;
 use triton_http::{ApiError, public_url::own_origin, server::tls::Encrypted};
 
 use super::HttpsSite;
-use crate::{base::catalogue::Catalogue, operation::https::RootCertificate};
-
-const FRAME: &str = include_str!("trust.html");
-const CONTENT_SECURITY_POLICY: &str =
-    "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'self'";
+use crate::{
+    base::catalogue::Catalogue,
+    operation::{https::RootCertificate, plain_document},
+};
 
 pub(super) async fn authority(State(site): State<Arc<HttpsSite>>) -> Result<Response, ApiError> {
     // iOS installs by the media type, and Windows by the end of the name.
@@ -44,18 +43,14 @@ pub(super) async fn page(
     let code = QrCode::new(&address).map_err(|_| ApiError::bad_request("The host name is too long."))?;
     let code = code.render::<svg::Color<'_>>().build();
     let (catalogue, content) = Catalogue::for_request(&request).document("trust.html");
-    let page = FRAME
-        .replace("{content}", &content)
-        .replace("{language}", catalogue.language())
-        .replace("{title}", &escape(catalogue.text("trust-title", &[])))
+    let page = plain_document::of(catalogue, &catalogue.text("trust-title", &[]), &content)
         .replace("{code}", code.find("<svg").and_then(|start| code.get(start..)).unwrap_or_default())
         // A line may break after each byte.
         .replace("{fingerprint}", &root.fingerprint.replace(':', ":<wbr>"))
         .replace("{name}", &escape(public_url.host()))
         .replace("{site}", &escape(public_url.as_str()))
         .replace("{address}", &escape(address.as_str()));
-    let headers = [(header::CONTENT_SECURITY_POLICY, CONTENT_SECURITY_POLICY), (header::CACHE_CONTROL, "no-store")];
-    Ok((headers, Html(page)).into_response())
+    Ok((plain_document::HEADERS, Html(page)).into_response())
 }
 
 fn root(site: &HttpsSite) -> Result<RootCertificate, ApiError> {

@@ -25,7 +25,7 @@ use super::{facts, failed_videos::Retries, names, next_steps, verdicts};
 use crate::{
     config::CertificateSource,
     operation::{
-        Operations,
+        Operations, closing,
         https::{Https, acme},
     },
 };
@@ -57,6 +57,7 @@ fn table() -> OpenApiRouter<Machines> {
         .routes(routes!(show_health))
         .routes(routes!(name_machine))
         .routes(routes!(retry_failed))
+        .routes(routes!(open_site))
         .routes(routes!(renew_certificate))
         .routes(routes!(probe::answer_probe))
 }
@@ -108,6 +109,21 @@ async fn retry_failed(
 ) -> Result<(StatusCode, Json<RetriedVideos>), ApiError> {
     let videos = machines.retries.start(&machines.app, &caller).await?;
     Ok((StatusCode::ACCEPTED, Json(RetriedVideos { videos })))
+}
+
+/// Open the site after a restore.
+///
+/// Until then, only administrators get in. First repeat the changes that the finding `site-closed` says are missing.
+#[utoipa::path(
+    post, path = route::OPENING, tag = "cluster", operation_id = "openSite",
+    responses(
+        (status = 200, description = "The site is open. The answer is its health.", body = Health),
+        (status = 409, description = "A restore, an import or a recovery has not finished."),
+    )
+)]
+async fn open_site(State(machines): State<Machines>) -> Result<Json<Health>, ApiError> {
+    closing::open(&machines.app).await?;
+    show_health(State(machines)).await
 }
 
 /// Order a new certificate at once.

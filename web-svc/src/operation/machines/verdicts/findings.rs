@@ -25,6 +25,8 @@ use super::{
 
 /// A weekly backup stays below this age.
 pub(in super::super) const BACKUP_DAYS_MAX: u64 = 8;
+/// The time for which videos may have only one copy without a warning.
+const WITHOUT_BACKUP_MAX: SignedDuration = SignedDuration::from_hours(7 * 24);
 /// The time that an administrator gets to add space.
 const SPACE_DAYS_MIN: u64 = 30;
 /// Work that is unfinished after this time has probably stopped.
@@ -32,9 +34,11 @@ const WORK_TIME_MAX: SignedDuration = SignedDuration::from_hours(1);
 
 /// All findings, the worst first.
 pub(super) fn all(facts: &Facts, storage: &Storage<'_>, space: &VideoSpace) -> Vec<Finding> {
+    let mut findings = Vec::from_iter(facts.gap.map(super::loss_findings::closed_site));
     // A wrong clock comes first among the warnings, because it can cause the others.
-    let mut findings = Vec::from_iter(wrong_clock(storage));
-    findings.extend(outages(storage));
+    findings.extend(wrong_clock(storage));
+    findings.extend(outages(facts, storage));
+    findings.extend(super::loss_findings::lost_files(&facts.losses));
     findings.extend(facts.bucket.iter().flat_map(super::bucket_findings::all));
     findings.extend(super::absence_findings::all(storage));
     findings.extend(storage.machines.iter().flat_map(disk_faults));
@@ -45,7 +49,7 @@ pub(super) fn all(facts: &Facts, storage: &Storage<'_>, space: &VideoSpace) -> V
     findings.extend(space.days_left.filter(|days| *days <= SPACE_DAYS_MIN).map(space_ending));
     findings.extend(slowness(storage));
     findings.extend(overload(facts));
-    findings.extend(backup(facts));
+    findings.extend(backup(facts, storage));
     findings.extend(backup_disk(facts));
     findings.extend(mail(facts));
     findings.extend(videos(facts));
@@ -74,11 +78,11 @@ pub(super) fn all_clear(storage: &Storage<'_>) -> Finding {
 }
 
 /// A node counts only when it is down, because a single missed answer should not raise an alarm.
-fn outages(storage: &Storage<'_>) -> Vec<Finding> {
+fn outages(facts: &Facts, storage: &Storage<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     let is_gone = |partition: &Partition<'_>| partition.replicas.iter().all(|id| storage.node(*id).is_none_or(is_down));
-    if storage.partitions.iter().any(is_gone) {
-        let machines = storage.names(|node| is_down(node) && node.partitions > 0);
+    let machines = storage.names(|node| is_down(node) && node.partitions > 0);
+    if storage.partitions.iter().any(is_gone) || (facts.losses.unreachable_videos > 0 && !machines.is_empty()) {
         let advice = format!("Their copies are on machines that do not answer. Bring back {}.", machines.join(", "));
         findings.push(naming(machines, finding(Critical, "videos-unavailable", "Some videos do not play", &advice)));
     }
@@ -183,10 +187,14 @@ fn space_ending(days: u64) -> Finding {
     counting(days, finding(Warning, "space-ending", &text, "Add a machine or a larger disk, or delete videos."))
 }
 
-fn backup(facts: &Facts) -> Option<Finding> {
+fn backup(facts: &Facts, storage: &Storage<'_>) -> Option<Finding> {
     let Some(backup) = &facts.last_backup else {
         let advice = "Create one with `tritonctl backup create DEST`.";
-        return Some(finding(Advice, "backup-missing", "There is no backup yet", advice));
+        let has_one_copy =
+            facts.bucket.is_none() && (storage.machines.len() < 2 || storage.survey.layout.current.replicas < 2);
+        let is_overdue = facts.first_video_at.is_some_and(|at| facts.now.duration_since(at) >= WITHOUT_BACKUP_MAX);
+        let severity = if has_one_copy && is_overdue { Warning } else { Advice };
+        return Some(finding(severity, "backup-missing", "There is no backup yet", advice));
     };
     let days = u64::try_from(facts.now.duration_since(backup.taken_at).as_hours() / 24).ok()?;
     let text = format!("The last backup is {days} days old");
@@ -315,11 +323,11 @@ pub(super) fn lacking(bytes: u64, mut finding: Finding) -> Finding {
     finding
 }
 
-fn counting(count: u64, mut finding: Finding) -> Finding {
+pub(super) fn counting(count: u64, mut finding: Finding) -> Finding {
     finding.values.count = Some(count);
     finding
 }
 
-fn plural(count: u64, noun: &str) -> String {
+pub(super) fn plural(count: u64, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

@@ -4,6 +4,7 @@ mod absence_findings;
 mod bucket_findings;
 pub mod certificate_findings;
 mod findings;
+mod loss_findings;
 pub mod placement_findings;
 pub mod space;
 mod storage;
@@ -18,7 +19,7 @@ use triton_api::{
         backup::LastBackup,
         certificate::CertificateStatus,
         cluster::BucketStatus,
-        health::{Health, Machine, SpaceSample, VideoQueue},
+        health::{Health, Machine, SpaceSample, VideoName, VideoQueue},
         rebalance::Rebalance,
         slides::SlideSupport,
         transcription::SpeechStatus,
@@ -29,6 +30,7 @@ use triton_records::WorkKind;
 
 use self::storage::Storage;
 pub(super) use self::{findings::BACKUP_DAYS_MAX, placement_findings::SURVIVAL_CODES};
+use crate::base::watermark::Gap;
 use crate::messages::mail::trouble::Trouble;
 
 /// Everything that the verdicts depend on.
@@ -49,12 +51,28 @@ pub struct Facts {
     pub last_backup: Option<LastBackup>,
     /// The number of videos whose original is stored, but which the metadata does not know.
     pub lost_originals: u64,
+    pub losses: Losses,
+    /// The period that a restore has undone, while the site is closed.
+    pub gap: Option<Gap>,
+    /// The time of the oldest upload.
+    pub first_video_at: Option<Timestamp>,
     /// The work of many commits that has not ended, with the time of its last attempt.
     pub unfinished: Vec<(WorkKind, Option<Timestamp>)>,
     /// The reason why mails are waiting, and their number.
     pub mail_trouble: Option<(Trouble, u32)>,
     /// True if this process was built without optimisation, and the site has accounts. Other sites are only trials.
     pub needs_optimised_build: bool,
+}
+
+/// The videos whose files cannot be read.
+#[derive(Debug, Clone, Default)]
+pub struct Losses {
+    /// The number of videos that have lost a file which the service cannot make again.
+    pub videos: u64,
+    /// Some of them.
+    pub names: Vec<VideoName>,
+    /// The number of videos with files that only silent machines can have.
+    pub unreachable_videos: u64,
 }
 
 /// The machine on which a node runs.
