@@ -5,6 +5,7 @@
   import { m } from '../../paraglide/messages';
   import { needsAttention, type Finding } from './health.svelte';
   import { describeFinding } from './verdict-texts';
+  import VideoNames from './VideoNames.svelte';
 
   interface Props {
     finding: Finding;
@@ -28,6 +29,7 @@
     <strong>{texts.title}</strong>
     <p>{texts.advice}</p>
     {#if detail}<p lang="en">{detail}</p>{/if}
+    {#if !linked}<VideoNames videos={finding.values.videos} />{/if}
   </div>
   {#if linked}<a class="button" href="/machines">{m.machines_open()}</a>{/if}
   {@render children?.()}

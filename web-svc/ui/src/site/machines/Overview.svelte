@@ -9,7 +9,7 @@
   import { m } from '../../paraglide/messages';
   import Certificate from './Certificate.svelte';
   import AddMachine from './changes/AddMachine.svelte';
-  import { abort, explainChange } from './changes/machine-changes';
+  import { abort, explainChange, openSite } from './changes/machine-changes';
   import Move from './changes/Move.svelte';
   import SpreadCopies from './changes/SpreadCopies.svelte';
   import Figures from './Figures.svelte';
@@ -21,12 +21,14 @@
   import SlideReading from './jobs/SlideReading.svelte';
   import Speech from './jobs/Speech.svelte';
   import { describeFinding, describeSurvival, MENDED_BY_SPREAD } from './verdict-texts';
+  import VideoNames from './VideoNames.svelte';
 
   const INTERVAL_MS = 3_000;
   /** The queue and the move show these findings themselves. */
   const SHOWN_ELSEWHERE = ['videos-failed', 'move-paused'];
 
   const attempt = new Attempt();
+  const opening = new Attempt();
   let isAdding = $state(false);
   let isSpreading = $state(false);
 
@@ -44,6 +46,7 @@
   {const { summary, findings, survival, machines, bucket, rebalance, queue, speech, slides, certificate } = $derived(health.current)}
   {const texts = $derived(describeFinding(summary))}
   {const isTrouble = $derived(summary.severity !== 'good')}
+  {const isClosed = $derived(summary.code === 'site-closed')}
   {const isMoving = $derived(rebalance.phase !== 'stable')}
   {const isSingle = $derived(machines.length === 1 && machines[0]?.runs_website && machines[0].nodes.length === 1)}
   {const others = $derived(findings.filter(({ code, text }) => text !== summary.text && !SHOWN_ELSEWHERE.includes(code)))}
@@ -59,8 +62,9 @@
       <div aria-live="polite">
         <h1>{texts.title}</h1>
         <p>{texts.advice}</p>
+        <VideoNames videos={summary.values.videos} />
         <!-- The verdict covers only the storage nodes. Without a member of etcd, it would promise too much. -->
-        {#if survival && !findings.some(({ code }) => code === survival.code || code === 'etcd-member-missing')}
+        {#if survival && !isClosed && !findings.some(({ code }) => code === survival.code || code === 'etcd-member-missing')}
           <p class={{ survival: !isSingle }}>{describeSurvival(survival)}</p>
         {/if}
       </div>
@@ -69,12 +73,17 @@
           {m.machines_spread()}
         </button>
       {/if}
-      {#if !bucket}
+      {#if isClosed}
+        <button class="button primary" type="button" disabled={opening.busy} onclick={() => void opening.run(openSite)}>
+          {m.machines_open_site()}
+        </button>
+      {:else if !bucket}
         <button class={['button', { primary: !isSingle && !isTrouble && !isMoving }]} type="button" onclick={() => (isAdding = true)}>
           <Icon icon={Plus} />{m.machines_add()}
         </button>
       {/if}
     </div>
+    {#if opening.error}<Notice error={opening.error} />{/if}
     {#if others.length > 0}
       <div class="findings">
         {#each others as finding, i (i)}

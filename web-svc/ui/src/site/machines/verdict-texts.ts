@@ -52,6 +52,8 @@ const FINDINGS: Record<string, [Text, Text] | undefined> = {
   'certificate-ending': [m.machines_certificate_ending, m.machines_certificate_renew],
   'certificate-ended': [m.machines_certificate_ended, m.machines_certificate_renew],
   'mail-paused': [m.machines_mail_paused, m.machines_mail_paused_hint],
+  'site-closed': [m.machines_closed, m.machines_closed_hint],
+  'files-lost': [m.machines_files_lost, m.machines_files_lost_hint],
   'lost-originals': [m.machines_lost, m.machines_lost_hint],
   'videos-failed': [m.machines_failed, m.machines_failed_hint],
   'speech-program-missing': [m.machines_no_speech_program, m.machines_no_speech_program_hint],
@@ -134,7 +136,15 @@ export function describeFinding({ code, values, text, advice }: Finding): { titl
   const title = texts[0](inputs);
   if (DETAILED.includes(code) && readsServerTexts()) return { title, advice };
   const later = code === 'machine-away' && values.at ? ` ${m.machines_away_until({ time: formatMoment(values.at) })}` : '';
-  return { title, advice: texts[1](inputs) + later };
+  const gap = code === 'site-closed' ? `${describeGap(values)} ` : '';
+  return { title, advice: gap + texts[1](inputs) + later };
+}
+
+/** The changes that a restore has undone, in a sentence. */
+function describeGap({ at, until }: Finding['values']): string {
+  if (!at) return m.machines_gap_unknown();
+  const from = formatMoment(at);
+  return until ? m.machines_gap({ from, until: formatMoment(until) }) : m.machines_gap_since({ from });
 }
 
 /** The failure that the machines would survive, in a sentence. */

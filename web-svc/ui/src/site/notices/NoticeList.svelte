@@ -41,6 +41,7 @@
     due: CalendarClock,
     deletion: Trash2,
     failed: CircleAlert,
+    lost: CircleAlert,
     warning: TriangleAlert,
   };
 

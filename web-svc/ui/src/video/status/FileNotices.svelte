@@ -41,7 +41,10 @@
     waiting: m.watch_notice_waiting,
     'failed-edit': m.watch_notice_failed_edit,
     'missed-file': m.watch_notice_missed_file,
+    'lost-original': m.watch_notice_lost_original,
+    'lost-addition': m.watch_notice_lost_addition,
   };
+  const WARNINGS = ['location', 'password-bypassed', 'recovered', 'failed-edit', 'missed-file', 'stopped', 'lost-original', 'lost-addition'];
 
   const attempt = new Attempt();
   let latest = $derived(video);
@@ -83,12 +86,7 @@
 {#if notices.size > 0}
   <ul aria-label={m.watch_notices()}>
     {#each notices as [kind, { message, at_ms }] (kind)}
-      <li
-        class={[
-          'notice',
-          { warning: ['location', 'password-bypassed', 'recovered', 'failed-edit', 'missed-file', 'stopped'].includes(kind) },
-        ]}
-      >
+      <li class={['notice', { warning: WARNINGS.includes(kind) }]}>
         <Icon icon={kind === 'location' ? MapPin : Info} />
         <div>
           {#if kind === 'stopped'}<StopReason id={video.id} {message} />{:else}{TEXTS[kind]?.({ time: formatDuration(at_ms) }) ??

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { CircleAlert, RotateCw } from 'lucide';
   import { explainFailure } from '../../api/problem';
-  import { readyIn_ms, type Video } from '../../api/video';
+  import { noticesOf, readyIn_ms, type Video } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import { Attempt } from '../../api/attempt.svelte';
@@ -14,6 +14,7 @@
   }
   const { video, onRetry }: Props = $props();
   const retrying = new Attempt();
+  const isLost = $derived(noticesOf(video).some(({ kind }) => kind === 'lost-original'));
   const reason = $derived(explainFailure(video));
   const left_ms = $derived(readyIn_ms(video));
   const text = $derived(video.live ? m.live_starting() : video.state === 'uploading' ? m.watch_arriving() : video.state === 'queued' ? m.watch_queued() : m.watch_soon());
@@ -21,7 +22,10 @@
 
 <!-- As large as the player that replaces it. -->
 <div class="pending">
-  {#if video.state === 'failed'}
+  {#if video.state === 'failed' && isLost}
+    <Icon icon={CircleAlert} size_px={36} />
+    <h2>{m.watch_lost()}</h2>
+  {:else if video.state === 'failed'}
     <Icon icon={CircleAlert} size_px={36} />
     <h2>{m.watch_failed()}</h2>
     {#if reason}<p class="reason">{reason}</p>{/if}

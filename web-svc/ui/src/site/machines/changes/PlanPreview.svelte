@@ -4,6 +4,7 @@
   import { formatBytes, formatList, regionalLocale } from '../../../utilities/format';
   import { m } from '../../../paraglide/messages';
   import type { Health } from '../health.svelte';
+  import VideoNames from '../VideoNames.svelte';
   import type { Plan } from './machine-changes';
   import { planRows, type PlanRow } from './plan-rows';
 
@@ -67,6 +68,7 @@
   </ul>
 </div>
 {#if plan.partitions_lost > 0}{@render warning(m.machines_plan_loss(), m.machines_plan_loss_hint())}{/if}
+<VideoNames videos={plan.videos_lost} />
 {#if crowded.length > 0}
   {@render warning(m.machines_plan_no_room(), m.machines_plan_no_room_hint({ names: formatList(crowded) }))}
 {:else if plan.warnings?.length}

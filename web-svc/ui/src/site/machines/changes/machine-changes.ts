@@ -89,6 +89,11 @@ export async function nameMachine({ id }: StorageNode, name: string): Promise<vo
   await health.load();
 }
 
+export async function openSite(): Promise<void> {
+  await api.POST('/api/v1/admin/opening');
+  await health.load();
+}
+
 export async function controlMove(action: 'pause' | 'resume'): Promise<void> {
   await api.POST(`/api/v1/admin/rebalance/${action}`);
   await health.load();
