@@ -44,6 +44,8 @@ pub(crate) enum Violation {
     NotStable,
     /// At the end, a blob has fewer than R equal copies.
     MissingReplica,
+    /// The site has closed, or has reported lost files, although nothing was restored or lost.
+    FalseAlarm,
 }
 
 impl Violation {
@@ -67,6 +69,7 @@ impl Violation {
             Self::NotRecovered => "parts that did not recover",
             Self::NotStable => "runs that did not become stable",
             Self::MissingReplica => "blobs without R equal replicas",
+            Self::FalseAlarm => "closed sites and lost files without a cause",
         }
     }
 }

@@ -175,7 +175,13 @@ impl Compose {
 
 impl Fleet for Compose {
     fn parts(&self) -> Parts {
-        Parts { storage: self.storage.len(), webs: self.webs.len(), workers: self.workers.len(), etcd: self.etcd.len() }
+        Parts {
+            storage: self.storage.len(),
+            webs: self.webs.len(),
+            workers: self.workers.len(),
+            etcd: self.etcd.len(),
+            has_clocks: false,
+        }
     }
 
     fn info(&self) -> FleetInfo {

@@ -42,6 +42,8 @@ pub struct Parts {
     pub workers: usize,
     /// Members of etcd. 0 if the metadata are in SQLite.
     pub etcd: usize,
+    /// True if their wall clocks can jump.
+    pub has_clocks: bool,
 }
 
 /// The effect of a fault. Containers only have the first five.

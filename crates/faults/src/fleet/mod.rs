@@ -68,14 +68,9 @@ pub trait Fleet: Send {
         false
     }
 
-    /// Stops the services, restores the snapshot, runs [`Self::recover`], and starts the services again.
+    /// Stops the services, restores the snapshot, and starts the services again.
     fn restore_etcd(&mut self) -> impl Future<Output = anyhow::Result<()>> + Send {
         async { anyhow::bail!("the fleet has no snapshot of etcd") }
-    }
-
-    /// Runs `web-svc recover`.
-    fn recover(&mut self) -> impl Future<Output = anyhow::Result<()>> + Send {
-        async { anyhow::bail!("the fleet cannot run a recovery") }
     }
 }
 

@@ -4,16 +4,14 @@ use std::{fs, time::Duration};
 
 use anyhow::Context as _;
 use triton_api::rest::storage::DiskState;
-use triton_testkit::{Cut, Etcd, Fault as LinkFault, Process, Program};
+use triton_testkit::{Cut, Etcd, Fault as LinkFault, Process};
 
 use super::{
-    Effect, Fault, Fleet, FleetInfo, Part, Parts, Processes, StorageAddress, node_disk::Tracer, processes::Node,
-    wall_clock::Clock,
+    Effect, Fault, Fleet, FleetInfo, Part, Parts, Processes, StorageAddress, node_disk::Tracer, wall_clock::Clock,
 };
 
 /// Time limit for the termination of a service.
 const TERMINATE_DEADLINE: Duration = Duration::from_secs(60);
-const RECOVER_DEADLINE: Duration = Duration::from_secs(120);
 /// System calls that make a file durable, and system calls that only read files.
 const SYNC_CALLS: &str = "fsync,fdatasync";
 const READ_CALLS: &str = "pread64,preadv,preadv2,sendfile";
@@ -21,7 +19,13 @@ const READ_CALLS: &str = "pread64,preadv,preadv2,sendfile";
 impl Fleet for Processes {
     fn parts(&self) -> Parts {
         let etcd = self.etcd.as_ref().map_or(0, Etcd::count);
-        Parts { storage: self.nodes.len(), webs: self.webs.len(), workers: self.workers.len(), etcd }
+        Parts {
+            storage: self.nodes.len(),
+            webs: self.webs.len(),
+            workers: self.workers.len(),
+            etcd,
+            has_clocks: self.has_clocks,
+        }
     }
 
     fn info(&self) -> FleetInfo {
@@ -167,24 +171,9 @@ impl Fleet for Processes {
             }
         }
         self.etcd.as_mut().context("the fleet has no etcd")?.restore_snapshot().await;
-        self.recover().await?;
         for service in self.webs.iter_mut().chain(&mut self.workers) {
             service.restart().await;
         }
-        Ok(())
-    }
-
-    async fn recover(&mut self) -> anyhow::Result<()> {
-        let metadata = self.etcd.as_ref().context("the fleet has no etcd")?.url();
-        let storage = self.nodes.iter().map(Node::cluster_url).collect::<Vec<_>>().join(",");
-        let folder = tempfile::tempdir()?;
-        let data_dir = folder.path().join("data");
-        fs::create_dir(&data_dir)?;
-        let program = Program::ours("web-svc", folder.path().join("recover.log"))
-            .args(["recover", "--metadata", &metadata, "--storage", &storage, "--data-dir"])
-            .arg(data_dir);
-        let (status, output) = tokio::task::block_in_place(|| program.run(RECOVER_DEADLINE));
-        anyhow::ensure!(status.success(), "the recovery failed: {output}");
         Ok(())
     }
 }

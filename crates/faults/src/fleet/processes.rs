@@ -67,7 +67,7 @@ impl ProcessesOptions {
 
     /// At least two instances of most services, with etcd.
     pub fn etcd() -> Self {
-        Self { webs: 2, workers: 1, etcd: 3, ..Self::sqlite() }
+        Self { webs: 2, workers: 1, etcd: 3, clocks: Processes::can_change_clocks(), ..Self::sqlite() }
     }
 }
 
@@ -80,6 +80,7 @@ pub struct Processes {
     pub(super) nodes: Vec<Node>,
     pub(super) etcd: Option<Etcd>,
     pub(super) etcd_proxies: Vec<Proxy>,
+    pub(super) has_clocks: bool,
     /// The wall clock of all web services.
     pub(super) web_clock: Clock,
     /// The current faults that cut connections.
@@ -185,6 +186,7 @@ impl Processes {
             nodes,
             etcd,
             etcd_proxies,
+            has_clocks: options.clocks,
             web_clock,
             cuts,
             armed,

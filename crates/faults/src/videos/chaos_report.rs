@@ -8,6 +8,7 @@ use crate::{
     guarantee::Violation,
     markdown::{document, figures, list, pair, pairs, row, table, verdict},
     read_times::median,
+    videos::clients::archive_viewer::ARCHIVE,
     videos::{
         chaos_run::Plan,
         final_check::FinalState,
@@ -15,7 +16,7 @@ use crate::{
     },
 };
 
-const GUARANTEES: [Violation; 13] = [
+const GUARANTEES: [Violation; 14] = [
     Violation::FailedRead,
     Violation::WrongBytes,
     Violation::FailedListing,
@@ -29,6 +30,7 @@ const GUARANTEES: [Violation; 13] = [
     Violation::WrongOutageResponse,
     Violation::LateWrites,
     Violation::NotRecovered,
+    Violation::FalseAlarm,
 ];
 
 /// Writes the report of a run.
@@ -44,6 +46,7 @@ pub(crate) fn write(plan: &Plan, parts: Parts, run: &VideoRun, final_state: &Fin
         verdict(&GUARANTEES, &[&violations], None),
         descriptions,
         reads(&records),
+        figures(ARCHIVE, pairs(&counts.section(ARCHIVE))),
         uploads(&records, final_state, &counts),
         writes(&records, violations.count(Violation::LostUpdate)),
         figures(ADMIN, pairs(&counts.section(ADMIN))),

@@ -19,7 +19,13 @@ use crate::{
     videos::{
         chaos_report,
         clients::{
-            editor::edit, searcher::search, tus_upload, uploaded_clips::Clips, uploader::Uploader, viewer::view,
+            archive_viewer::{upload_archive, watch_slowly},
+            editor::edit,
+            searcher::search,
+            tus_upload,
+            uploaded_clips::Clips,
+            uploader::Uploader,
+            viewer::view,
             write_probe::probe,
         },
         etcd_restore::restore_and_check,
@@ -113,12 +119,16 @@ pub async fn run<F: Fleet>(fleet: &mut F, plan: &Plan) -> anyhow::Result<Outcome
     };
     let initial_videos = upload_initial_videos(&run, &uploader(FIRST_INITIAL_UPLOAD)).await?;
     let edited = *initial_videos.first().context("no video to edit")?;
+    let archive = timeout(READY_DEADLINE, upload_archive(&run)).await.context("the archive did not become ready")??;
     // The recovered videos are encoded again, which takes too long for a short run.
     let has_snapshot = !plan.is_short && fleet.save_etcd();
 
     let (mut actors, healed) = (JoinSet::new(), CancellationToken::new());
     for number in 0..plan.viewers {
         actors.spawn(view(Arc::clone(&run), number));
+    }
+    for id in archive {
+        actors.spawn(watch_slowly(Arc::clone(&run), id));
     }
     for number in 0..plan.uploaders as u64 {
         actors.spawn(uploader(number).work());

@@ -50,6 +50,7 @@ pub(crate) async fn wait_and_check(run: &VideoRun, edited: VideoId, deadline: Du
         None => run.violation(Violation::LostUpdate, "the edited video is missing"),
     }
     observer::observe_once(run).await;
+    check_alarms(run).await;
     check_layouts(run);
     check_writes(run);
     final_state
@@ -135,6 +136,18 @@ async fn jobs(run: &VideoRun) -> Result<BTreeMap<String, u64>, ClientError> {
             Some(next) => cursor = Some(next),
             None => return Ok(counts),
         }
+    }
+}
+
+/// Only an administrator opens a closed site, so this sees every closing of the run.
+async fn check_alarms(run: &VideoRun) {
+    match run.web(0).health().await {
+        Ok(health) => {
+            let alarms =
+                health.findings.iter().filter(|finding| matches!(&*finding.code, "site-closed" | "files-lost"));
+            alarms.for_each(|finding| run.violation(Violation::FalseAlarm, &finding.text));
+        }
+        Err(error) => run.violation(Violation::FailedListing, &format!("the health: {error}")),
     }
 }
 

@@ -14,14 +14,18 @@ const DURATION_MS: Range<u64> = 2_000..8_000;
 /// The duration of an outage of all of etcd, in a long and in a short run.
 const ETCD_OUTAGES: [Duration; 2] = [Duration::from_secs(15), Duration::from_secs(9)];
 
+const HOUR_SECONDS: i64 = 60 * 60;
+
 type FaultOf = fn(Any) -> Fault;
 
 /// The number of faults of each kind in one cycle of a long and of a short run. The leader of etcd is killed most
 /// often, because its median needs ten kills.
-const FAULTS: [([usize; 2], FaultOf); 15] = [
+const FAULTS: [([usize; 2], FaultOf); 17] = [
     ([4, 1], |any| Fault::new(any.storage, Effect::Killed)),
     ([3, 1], |any| Fault::new(any.storage, Effect::Suspended)),
     ([2, 1], |any| Fault::new(any.storage, Effect::Isolated(any.cut))),
+    ([1, 1], |any| Fault::new(any.storage, Effect::ClockJump(24 * HOUR_SECONDS))),
+    ([1, 1], |any| Fault::new(any.web, Effect::ClockJump(-HOUR_SECONDS))),
     ([3, 1], |any| Fault::new(any.web, Effect::Killed)),
     ([1, 0], |any| Fault::new(any.web, Effect::Terminated)),
     ([2, 1], |any| Fault::new(any.web, Effect::Suspended)),
@@ -75,6 +79,7 @@ pub(crate) fn schedule(seed: u64, is_short: bool, parts: Parts) -> impl Iterator
     let any = Any::choose(parts, &mut StdRng::seed_from_u64(seed));
     let is_possible = |fault: Fault| match fault.effect {
         Effect::CutFrom(peer, _) => parts.include(fault.part) && parts.include(peer),
+        Effect::ClockJump(_) => parts.include(fault.part) && parts.has_clocks,
         _ => parts.include(fault.part),
     };
     let length = usize::from(is_short);
@@ -103,7 +108,7 @@ pub(crate) fn schedule(seed: u64, is_short: bool, parts: Parts) -> impl Iterator
 mod tests {
     use super::*;
 
-    const ALL: Parts = Parts { storage: 5, webs: 2, workers: 1, etcd: 3 };
+    const ALL: Parts = Parts { storage: 5, webs: 2, workers: 1, etcd: 3, has_clocks: true };
 
     fn first(seed: u64, count: usize, parts: Parts) -> Vec<ScheduledFault> {
         schedule(seed, false, parts).take(count).collect()
@@ -125,11 +130,11 @@ mod tests {
 
     #[test]
     fn only_existing_parts_are_affected() {
-        let parts = Parts { storage: 4, webs: 1, workers: 0, etcd: 0 };
+        let parts = Parts { storage: 4, webs: 1, workers: 0, etcd: 0, has_clocks: false };
         for ScheduledFault { fault, .. } in first(3, 200, parts) {
             assert!(parts.include(fault.part) && !matches!(fault.effect, Effect::CutFrom(Part::AllEtcd, _)), "{fault}");
         }
-        let nothing = Parts { storage: 0, webs: 0, workers: 0, etcd: 0 };
+        let nothing = Parts { storage: 0, webs: 0, workers: 0, etcd: 0, has_clocks: false };
         assert_eq!(first(3, 10, nothing), []);
     }
 }

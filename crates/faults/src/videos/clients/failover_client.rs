@@ -17,6 +17,8 @@ use crate::{
 
 /// Time limit for retries while all web services are affected.
 const RETRY_MAX: Duration = Duration::from_secs(60);
+/// Time limit for a segment that is encoded on request. Its worker may have died, which takes some seconds to notice.
+const ENCODING_TIMEOUT: Duration = Duration::from_secs(60);
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
 /// A client that retries another web service if its own one is affected by a fault.
@@ -73,6 +75,11 @@ impl FailoverClient {
         range: Option<Range<u64>>,
     ) -> Result<(Bytes, Option<String>), String> {
         let mut request = self.run.http.get(format!("{}{path}", self.run.origin(web)));
+        // The requests of the site's own player order no qualities, so unwatched videos stay as they are.
+        request = request.header("sec-fetch-site", "same-origin");
+        if path.contains("/early/") {
+            request = request.timeout(ENCODING_TIMEOUT);
+        }
         let expected = if range.is_some() { StatusCode::PARTIAL_CONTENT } else { StatusCode::OK };
         if let Some(range) = range {
             request = request.header(header::RANGE, format!("bytes={}-{}", range.start, range.end.saturating_sub(1)));

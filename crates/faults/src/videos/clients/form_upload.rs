@@ -34,10 +34,12 @@ pub(crate) enum UploadOutcome {
 
 /// Sends a file in a multipart form.
 pub(crate) async fn post(http: &reqwest::Client, origin: &str, title: &str, file: Bytes) -> UploadOutcome {
-    let form = Form::new()
-        .text("title", title.to_owned())
-        .text("visibility", "public")
-        .part("file", Part::stream(file).file_name("clip.mp4"));
+    post_with(http, origin, Form::new().text("title", title.to_owned()), file).await
+}
+
+/// Like [`post`], after the fields of `form`.
+pub(crate) async fn post_with(http: &reqwest::Client, origin: &str, form: Form, file: Bytes) -> UploadOutcome {
+    let form = form.text("visibility", "public").part("file", Part::stream(file).file_name("clip.mp4"));
     let sent = http.post(format!("{origin}{}", route::VIDEOS)).timeout(TIMEOUT).multipart(form).send().await;
     let Ok(response) = sent else { return UploadOutcome::Unknown };
     if response.status() != StatusCode::ACCEPTED {

@@ -1,5 +1,6 @@
 //! The clients that use the installation during the faults.
 
+pub(super) mod archive_viewer;
 pub(super) mod editor;
 pub(super) mod failover_client;
 pub(super) mod form_upload;

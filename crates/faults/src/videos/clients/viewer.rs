@@ -42,7 +42,8 @@ async fn choose(client: &FailoverClient, rng: &mut StdRng) -> Option<VideoId> {
     let answer = client.get(&path, None, Violation::FailedListing).await?;
     client.run.records().listings += 1;
     let page: Page<Video> = serde_json::from_slice(&answer.bytes).ok()?;
-    let ready: Vec<_> = page.items.iter().filter(|video| video.state == VideoState::Ready).collect();
+    let is_complete = |video: &&Video| video.state == VideoState::Ready && video.missing_qualities.is_none();
+    let ready: Vec<_> = page.items.iter().filter(is_complete).collect();
     ready.choose(rng).map(|video| video.id)
 }
 
@@ -52,15 +53,7 @@ pub(crate) async fn watch(client: &FailoverClient, id: VideoId, rng: &mut StdRng
     for route in [route::DASH, route::POSTER, route::STORYBOARD, route::STORYBOARD_SPRITE] {
         client.read(&path(route)).await?;
     }
-    let (master, mut files) = (path(route::HLS), Vec::new());
-    for playlist in uris(&client.read(&master).await?).iter().map(|uri| resolve(&master, uri)) {
-        let text = client.read(&playlist).await?;
-        files.extend(uris(&text).iter().map(|uri| resolve(&playlist, uri)));
-    }
-    if files.is_empty() {
-        client.run.violation(Violation::FailedRead, &format!("{master} contains no media"));
-        return None;
-    }
+    let mut files = media_files(client, id).await?;
     if rng.random_bool(0.2) {
         files.push(path(route::DOWNLOAD));
     }
@@ -71,6 +64,20 @@ pub(crate) async fn watch(client: &FailoverClient, id: VideoId, rng: &mut StdRng
         }
     }
     Some(())
+}
+
+/// The paths of the init segments and the segments of all renditions.
+pub(super) async fn media_files(client: &FailoverClient, id: VideoId) -> Option<Vec<String>> {
+    let (master, mut files) = (route::HLS.replace("{id}", &id.to_string()), Vec::new());
+    for playlist in uris(&client.read(&master).await?).iter().map(|uri| resolve(&master, uri)) {
+        let text = client.read(&playlist).await?;
+        files.extend(uris(&text).iter().map(|uri| resolve(&playlist, uri)));
+    }
+    if files.is_empty() {
+        client.run.violation(Violation::FailedRead, &format!("{master} contains no media"));
+        return None;
+    }
+    Some(files)
 }
 
 /// The references in a playlist.
