@@ -50,8 +50,8 @@ class Programs:
             timeout=DEADLINE_SECONDS,
         )
 
-    def tritonctl(self, client, *args, token=None):
-        env = {"TRITON_TOKEN": token} if token else {}
+    def tritonctl(self, client, *args, token=None, env=None):
+        env = {"TRITON_TOKEN": token} if token else env
         return self.run("tritonctl", "--server", f"http://{client.address}", *args, env=env)
 
     def tool(self, name, *args):
@@ -106,6 +106,18 @@ class Programs:
 
     def web(self, data_dir, *args, **options):
         return self.serve("web-svc", "--data-dir", data_dir, "--node-listen", ANY_PORT, *args, **options)
+
+    @contextlib.contextmanager
+    def restored(self, *args, options=(), env=None):
+        """A new installation with the backup. Its operator has opened the site with the cluster secret."""
+        secret = self.folder / "restore.secret"
+        secret.touch(0o600)
+        secret.write_text(os.urandom(32).hex())
+        operator = {"TRITON_CLUSTER_SECRET_FILE": str(secret)}
+        with self.web("restored", *args, env={**operator, **(env or {})}) as client:
+            for command in (["backup", "verify", "backup", *options], ["backup", "restore", "backup", *options], ["site", "open"]):
+                output_of(self.tritonctl(client, *command, env=operator))
+            yield client
 
     @contextlib.contextmanager
     def etcd(self, snapshot=None):

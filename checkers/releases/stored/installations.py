@@ -90,9 +90,7 @@ def check_export(findings, programs, expected):
 
 
 def check_backup(findings, programs, expected, number):
-    with programs.web("restored") as anonymous:
-        for action in ("verify", "restore"):
-            output_of(programs.tritonctl(anonymous, "backup", action, "backup", number))
+    with programs.restored(options=[number]) as anonymous:
         check_installation(findings, anonymous, expected, f"backup {number}")
         # The restored token works, and the destination takes further backups.
         output_of(programs.tritonctl(anonymous, "backup", "create", "backup", "--take-over", token=expected["token"]))

@@ -27,12 +27,10 @@ def check_school_data(findings, programs, expected):
 def check_school_backup(findings, programs, expected):
     where = "school's encrypted backup"
     with opened(programs, expected) as (peers, school):
-        # With a public URL, a restore or an import would need the cluster secret.
-        with peers.programs.web("restored") as anonymous:
-            for action in (["verify"], ["restore"], ["create", "--take-over"]):
-                command = ["backup", *action, "backup", "--key-file", "backup.key"]
-                token = school["token"] if "create" in action else None
-                output_of(peers.programs.tritonctl(anonymous, *command, token=token))
+        key = ["--key-file", "backup.key"]
+        with peers.programs.restored(options=key) as anonymous:
+            command = ["backup", "create", "--take-over", "backup", *key]
+            output_of(peers.programs.tritonctl(anonymous, *command, token=school["token"]))
         with peers.web("restored") as anonymous:
             check_authority(findings, anonymous, school, where)
             check_school(findings, peers, anonymous, school, where)

@@ -34,8 +34,7 @@ def check_studio_backup(findings: Findings, programs: Programs, expected: dict) 
     where = "studio's backup"
     studio = expected["studio"]
     programs = Programs(programs.bin_dir, programs.folder / "studio")
-    with programs.web("restored", *NO_ENCODING) as anonymous:
-        output_of(programs.tritonctl(anonymous, "backup", "restore", "backup"))
+    with programs.restored(*NO_ENCODING) as anonymous:
         admin = as_administrator(anonymous, studio)
         video = admin.json(f"/api/v1/videos/{studio['cut']['id']}")
         findings.expect_kept(studio["cut"]["record"]["cuts"], video["cuts"], f"{where}: pending cut")

@@ -36,8 +36,7 @@ def check_academy_export(findings: Findings, programs: Programs, expected: dict)
 
 def check_academy_backup(findings: Findings, programs: Programs, expected: dict) -> None:
     programs, academy = opened(programs, expected)
-    with programs.web("restored", *NO_ENCODING) as anonymous:
-        output_of(programs.tritonctl(anonymous, "backup", "restore", "backup"))
+    with programs.restored(*NO_ENCODING) as anonymous:
         check_academy(findings, programs, anonymous, academy, "academy's backup")
 
 

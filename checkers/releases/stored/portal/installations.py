@@ -45,8 +45,7 @@ def check_portal_export(findings: Findings, programs: Programs, expected: dict) 
 def check_portal_backup(findings: Findings, programs: Programs, expected: dict) -> None:
     where = "portal's backup"
     programs, portal = opened(programs, expected)
-    with programs.web("restored", env=CLOCK) as anonymous:
-        output_of(programs.tritonctl(anonymous, "backup", "restore", "backup"))
+    with programs.restored(env=CLOCK) as anonymous:
         admin = as_administrator(anonymous, portal)
         check_portal(findings, programs, anonymous, portal, where)
         check_requests_and_tokens(findings, anonymous, portal, where)
