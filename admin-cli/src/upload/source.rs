@@ -1,8 +1,9 @@
 //! Reads a file in parts, from its beginning. The files in ZIP archives allow no other order.
 
 use std::{
-    fs::{self, File},
+    fs::{self, File, Metadata},
     io::{self, Read},
+    os::unix::fs::MetadataExt as _,
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -54,11 +55,12 @@ impl Source {
             return Err(io::Error::other("it is not a file"));
         }
         let given = path.to_owned();
+        let metadata = File::open(path)?.metadata()?;
         Ok(Self {
             path: path.canonicalize().or_else(|_| std::path::absolute(path))?,
             name: path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned(),
-            len_bytes: File::open(path)?.metadata()?.len(),
-            open: Arc::new(move |consume| consume(&mut File::open(&given)?)),
+            len_bytes: metadata.len(),
+            open: Arc::new(move |consume| consume(&mut UnchangedFile::open(&given, modified(&metadata))?)),
         })
     }
 
@@ -82,6 +84,33 @@ impl Source {
         });
         receiver
     }
+}
+
+/// A file that can only be read while it has this time of modification, so that no reader mixes two versions of it.
+pub struct UnchangedFile {
+    file: File,
+    modified: [i64; 2],
+}
+
+impl UnchangedFile {
+    pub fn open(path: &Path, modified: [i64; 2]) -> io::Result<Self> {
+        Ok(Self { file: File::open(path)?, modified })
+    }
+}
+
+impl Read for UnchangedFile {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let count = self.file.read(buffer)?;
+        if modified(&self.file.metadata()?) != self.modified {
+            return Err(io::Error::other("it has changed since the command found it"));
+        }
+        Ok(count)
+    }
+}
+
+/// The time of modification, as seconds and nanoseconds.
+pub fn modified(metadata: &Metadata) -> [i64; 2] {
+    [metadata.mtime(), metadata.mtime_nsec()]
 }
 
 pub fn read_part(file: &mut dyn Read, hasher: &mut blake3::Hasher, len_bytes: u64) -> io::Result<Part> {
