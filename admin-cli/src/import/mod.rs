@@ -12,6 +12,7 @@ pub mod transfer;
 mod watch;
 
 use std::{
+    io,
     path::{Path, PathBuf},
     time::Duration,
 };
@@ -52,13 +53,16 @@ pub(crate) struct ImportArguments {
     /// For a table, the list of old and new addresses [default: NAME-addresses.csv beside the table]
     #[arg(long, value_name = "FILE")]
     addresses: Option<PathBuf>,
-    /// For a table, also upload the videos that were permanently deleted after an earlier run
+    /// For a table, a further folder whose files its rows may name. Can be repeated
+    #[arg(long, value_name = "FOLDER", value_parser = real_folder)]
+    allow_folder: Vec<PathBuf>,
+    /// Also upload the files whose videos were permanently deleted after an earlier run, or that you can no longer see
     #[arg(long)]
     include_deleted: bool,
     /// Keep running, and import each file of the folders once it is complete
-    #[arg(long, conflicts_with_all = ["dry_run", "addresses", "include_deleted"])]
+    #[arg(long, conflicts_with_all = ["dry_run", "addresses", "allow_folder", "include_deleted"])]
     watch: bool,
-    /// With --watch, the time for which a file must not change. It has to be longer than any pause of the writer
+    /// With --watch, the time for which a file must not change.
     #[arg(long, value_name = "SECONDS", default_value_t = 60, requires = "watch", value_parser = clap::value_parser!(u64).range(1..=86_400))]
     settle_seconds: u64,
 }
@@ -83,11 +87,11 @@ async fn import_files(
     mut report: Report,
 ) -> Result<(), Failure> {
     let files = files::list(&arguments.paths, &mut report.remarks)?;
-    if arguments.addresses.is_some() || arguments.include_deleted {
-        return Err(Failure::Usage("--addresses and --include-deleted need a table as the only PATH.".to_owned()));
+    if arguments.addresses.is_some() || !arguments.allow_folder.is_empty() {
+        return Err(Failure::Usage("--addresses and --allow-folder need a table as the only PATH.".to_owned()));
     }
     let plan = formats::plan(files, defaults, &mut report.remarks);
-    let transferred = transfer::run(session, &plan, &mut report).await;
+    let transferred = transfer::run(session, &plan, arguments.include_deleted, &mut report).await;
     let table = arguments.write_table.as_deref().filter(|_| transferred.is_ok() && !plan.videos.is_empty());
     if let Some(path) = table {
         template::write(path, &plan, &mut report.remarks)
@@ -114,7 +118,7 @@ async fn import_table(
     if arguments.write_table.is_some() {
         return Err(Failure::Usage("--write-table needs folders or an export, but this is a table.".to_owned()));
     }
-    let table = by_table::read(path, defaults, &mut report.remarks)?;
+    let table = by_table::read(path, arguments.allow_folder.clone(), defaults, &mut report.remarks)?;
     let list = (!report.dry_run).then(|| AddressList::prepare(path, arguments.addresses.as_deref())).transpose()?;
     let transferred = transfer::table_rows::run(session, &table.rows, arguments.include_deleted, &mut report).await;
     show(session, &report, transferred)?;
@@ -129,6 +133,11 @@ async fn import_table(
             quantities::counted(count, "problem")
         ))),
     }
+}
+
+fn real_folder(text: &str) -> io::Result<PathBuf> {
+    let path = Path::new(text).canonicalize()?;
+    if path.is_dir() { Ok(path) } else { Err(io::ErrorKind::NotADirectory.into()) }
 }
 
 fn show(session: &Session, report: &Report, transferred: Result<(), Failure>) -> Result<(), Failure> {

@@ -54,6 +54,8 @@ impl Plan {
 #[derive(Debug)]
 pub struct PlannedVideo {
     pub file: SourceFile,
+    /// The other files of the same recording, which are not uploaded.
+    pub twins: Vec<SourceFile>,
     pub title: String,
     pub description: String,
     pub visibility: Visibility,
@@ -74,6 +76,7 @@ impl PlannedVideo {
         Self {
             title: file.stem().to_owned(),
             file,
+            twins: Vec::new(),
             description: String::new(),
             visibility: Visibility::Private,
             recorded_at: None,
@@ -83,6 +86,10 @@ impl PlannedVideo {
             captions: Vec::new(),
             downloads_off: false,
         }
+    }
+
+    pub(super) fn files(&self) -> impl Iterator<Item = &SourceFile> {
+        std::iter::once(&self.file).chain(&self.twins)
     }
 
     /// `cause` is a sentence without its full stop.

@@ -5,7 +5,10 @@ mod date_cells;
 mod sheet;
 pub mod template;
 
-use std::{collections::HashMap, path::Path};
+use std::{
+    collections::HashMap,
+    path::{Path, PathBuf},
+};
 
 use triton_api::{
     Language,
@@ -46,7 +49,14 @@ pub(super) fn is_table(path: &Path) -> bool {
 }
 
 /// Reads a table. A doubtful row is left out with an error, because no later run would correct its video.
-pub fn read(path: &Path, defaults: &Defaults, remarks: &mut Remarks) -> Result<VideoTable, Failure> {
+///
+/// Rows may name the files below the table's folder, and below the `allowed` ones, whose paths must be canonical.
+pub fn read(
+    path: &Path,
+    allowed: Vec<PathBuf>,
+    defaults: &Defaults,
+    remarks: &mut Remarks,
+) -> Result<VideoTable, Failure> {
     let unreadable = |cause: String| Failure::Failed(format!("Cannot read {}: {cause}.", path.display()));
     let path = path.canonicalize().map_err(|error| unreadable(error.to_string()))?;
     let sheet = Sheet::read(&path, remarks).map_err(unreadable)?;
@@ -55,7 +65,7 @@ pub fn read(path: &Path, defaults: &Defaults, remarks: &mut Remarks) -> Result<V
     for row in &sheet.rows {
         *counts.entry(identity(&sheet, row)).or_default() += 1;
     }
-    let mut reader = Reader { sheet: &sheet, defaults, order, files: NamedFiles::beside(&path), remarks };
+    let mut reader = Reader { sheet: &sheet, defaults, order, files: NamedFiles::beside(&path, allowed), remarks };
     let mut rows = Vec::new();
     for row in &sheet.rows {
         let source = || format!("row {}: {:.200}", row.number, sheet.cell(row, Column::File).unwrap_or_default());
@@ -88,7 +98,8 @@ impl Reader<'_> {
         sheet.check(row)?;
         let cell = |column| sheet.cell(row, column);
         let name = cell(Column::File).ok_or("The row names no file.")?;
-        let mut video = PlannedVideo::of(self.files.get(row.number, name, self.remarks));
+        let mut video = PlannedVideo::of(self.files.get(row.number, name, self.remarks)?);
+        video.listed_as = cell(Column::OldId).map(str::to_owned);
         video.set_title(cell(Column::Title).unwrap_or_default());
         cell(Column::Description).unwrap_or_default().clone_into(&mut video.description);
         video.tags = items(cell(Column::Tags).unwrap_or_default()).map(str::to_owned).collect();
@@ -143,7 +154,7 @@ impl Reader<'_> {
             let is_one = self.files.find(with_language(part).1, self.remarks).is_some();
             let names: Vec<&str> = if is_one { vec![part] } else { items(part).collect() };
             for (language, name) in names.into_iter().map(with_language) {
-                let file = self.files.get(number, name, self.remarks);
+                let file = self.files.get(number, name, self.remarks)?;
                 let mut caption = caption_files::of_video(video, file, &self.defaults.language);
                 caption.language = language.unwrap_or(caption.language);
                 let is_alike = |other: &PlannedCaption| other.file.exists() && other.language == caption.language;

@@ -69,8 +69,8 @@ pub(super) struct Sheet {
 impl Sheet {
     /// An error is the end of a sentence.
     pub(super) fn read(path: &Path, remarks: &mut Remarks) -> Result<Self, String> {
-        let len_bytes = fs::metadata(path).map_err(|error| error.to_string())?.len();
-        let file = SourceFile::new(path.to_owned(), len_bytes, None);
+        let metadata = fs::metadata(path).map_err(|error| error.to_string())?;
+        let file = SourceFile::on_disk(path.to_owned(), &metadata, None);
         let content = file.content(TABLE_BYTES_MAX).map_err(|error| error.to_string())?;
         let text = text_of(&content).ok_or_else(|| format!("it is not a CSV file. {SAVE_AS}"))?;
         if !cell_text::is_unicode(&content) {

@@ -10,6 +10,8 @@ use super::SourceFile;
 
 /// Real files have a handful of boxes or elements before their length.
 const BOXES_MAX: usize = 100;
+/// Containers round differently, and some count the delay of the audio encoder.
+const SAME_LENGTH_MS_MAX: u64 = 500;
 const MATROSKA_SEGMENT: u64 = 0x1853_8067;
 const MATROSKA_INFO: u64 = 0x1549_A966;
 const MATROSKA_TICK: u64 = 0x002A_D7B1;
@@ -31,6 +33,11 @@ impl SourceFile {
             found.ok().filter(|ms| *ms > 0)
         })
     }
+}
+
+/// Returns true if both lengths are known, and can belong to the same recording.
+pub(in crate::import) fn is_same_length(a_ms: Option<u64>, b_ms: Option<u64>) -> bool {
+    a_ms.zip(b_ms).is_some_and(|(a_ms, b_ms)| a_ms.abs_diff(b_ms) <= SAME_LENGTH_MS_MAX)
 }
 
 pub fn of_mp4_ms<R: Read>(file: &mut R, skip: fn(&mut R, u64) -> io::Result<()>) -> io::Result<u64> {

@@ -4,14 +4,15 @@ mod archive;
 mod camera_chapters;
 pub mod code_page;
 pub mod duration;
+mod hashes;
 mod named_files;
 mod skipped;
 mod walk;
 
 use std::{
     fmt,
-    fs::{File, Metadata},
-    io::{self, Read, Seek as _, SeekFrom},
+    fs::Metadata,
+    io::{self, Read},
     os::unix::fs::MetadataExt as _,
     path::{Component, Path, PathBuf},
     sync::{Arc, OnceLock},
@@ -19,25 +20,23 @@ use std::{
 
 use encoding_rs::{Encoding, WINDOWS_1252};
 use serde_json::Value;
-use triton_api::{
-    BlobHash,
-    rest::library::{FileIdentity, HASHED_PART_BYTES},
-};
+use triton_api::BlobHash;
 use unicode_normalization::UnicodeNormalization as _;
 
-use self::archive::Archive;
+use self::{archive::Archive, hashes::Hashes};
 pub(super) use self::{
     named_files::NamedFiles,
     skipped::{IGNORE_FILES, Skipped},
     walk::{find, unpacked},
 };
-use crate::quantities::bytes;
+use crate::{
+    quantities::bytes,
+    upload::source::{UnchangedFile, modified},
+};
 pub use walk::list;
 
 /// Maximum size of a table, a JSON file or a description.
 const TEXT_BYTES_MAX: usize = 64 * 1024 * 1024;
-/// The length of each end of a file that its fingerprint covers. Servers keep fingerprints, so it must never change.
-const END_BYTES: u64 = 64 * 1024;
 const VIDEO_EXTENSIONS: &str = "3g2 3gp asf avi divx dv f4v flv m2p m2t m2ts m4v mkv mod mov mp4 mpe mpeg mpg mts mxf \
                                 ogm ogv qt tod ts vob webm wmv";
 const AUDIO_EXTENSIONS: &str = "aac aif aiff amr caf flac m4a m4b mka mp2 mp3 oga ogg opus wav wma";
@@ -56,6 +55,7 @@ pub struct SourceFile {
     /// The path in the report.
     shown_path: String,
     duration_ms: OnceLock<Option<u64>>,
+    hashes: OnceLock<Box<Hashes>>,
     entry: Option<ArchiveEntry>,
 }
 
@@ -69,7 +69,7 @@ pub(super) struct FileTimes {
 
 impl FileTimes {
     fn of(metadata: &Metadata) -> Self {
-        Self { modified: [metadata.mtime(), metadata.mtime_nsec()], changed: [metadata.ctime(), metadata.ctime_nsec()] }
+        Self { modified: modified(metadata), changed: [metadata.ctime(), metadata.ctime_nsec()] }
     }
 }
 
@@ -94,11 +94,12 @@ impl SourceFile {
             root,
             shown_path,
             duration_ms: OnceLock::new(),
+            hashes: OnceLock::new(),
             entry: None,
         }
     }
 
-    fn on_disk(path: PathBuf, metadata: &Metadata, root: Option<Arc<Path>>) -> Self {
+    pub(super) fn on_disk(path: PathBuf, metadata: &Metadata, root: Option<Arc<Path>>) -> Self {
         Self { times: FileTimes::of(metadata), ..Self::new(path, metadata.len(), root) }
     }
 
@@ -123,6 +124,15 @@ impl SourceFile {
         self.name.rsplit_once('.').map_or(&self.name, |(stem, _)| stem)
     }
 
+    /// The extension in lower case.
+    pub(super) fn extension(&self) -> String {
+        self.name[self.stem().len()..].trim_start_matches('.').to_lowercase()
+    }
+
+    pub(super) fn is_in_archive(&self) -> bool {
+        self.entry.is_some()
+    }
+
     /// Returns true if the extension is one of these, which are separated by spaces.
     pub(super) fn has_extension(&self, extensions: &str) -> bool {
         let own = self.name.rsplit_once('.').map_or("", |(_, extension)| extension);
@@ -142,45 +152,13 @@ impl SourceFile {
         self.has_extension("csv") && self.name.to_lowercase().starts_with("photo details")
     }
 
-    /// Lets `consume` read the content. The reader fails if the content is not exactly `len_bytes` long.
+    /// Lets `consume` read the content. The reader fails if the content has changed, or is not `len_bytes` long.
     pub(super) fn read<T>(&self, consume: impl FnOnce(&mut dyn Read) -> io::Result<T>) -> io::Result<T> {
         let checked = |content: &mut dyn Read| consume(&mut ExactLength { content, left_bytes: self.len_bytes });
         match &self.entry {
             Some(entry) => checked(&mut entry.archive.clone().by_index(entry.index)?),
-            None => checked(&mut File::open(&self.path)?),
+            None => checked(&mut UnchangedFile::open(&self.path, self.times.modified)?),
         }
-    }
-
-    /// The hash of its size and its two ends. Files that differ in between have the same one, so it only names a candidate.
-    pub(super) fn fingerprint(&self) -> io::Result<BlobHash> {
-        let middle_bytes = self.len_bytes.saturating_sub(2 * END_BYTES);
-        let mut ends = self.len_bytes.to_be_bytes().to_vec();
-        if self.entry.is_some() {
-            self.read(|content| {
-                content.take(END_BYTES).read_to_end(&mut ends)?;
-                io::copy(&mut content.take(middle_bytes), &mut io::sink())?;
-                content.read_to_end(&mut ends)
-            })?;
-        } else {
-            let mut file = File::open(&self.path)?;
-            (&file).take(END_BYTES).read_to_end(&mut ends)?;
-            file.seek(SeekFrom::Start(END_BYTES + middle_bytes))?;
-            file.take(END_BYTES).read_to_end(&mut ends)?;
-        }
-        Ok(BlobHash::of(&ends))
-    }
-
-    /// The size, and the hashes of the first parts.
-    pub(super) fn identity(&self, parts_max: usize) -> io::Result<FileIdentity> {
-        self.read(|content| {
-            let mut part_hashes = Vec::new();
-            let mut part = Vec::new();
-            while part_hashes.len() < parts_max && content.take(HASHED_PART_BYTES).read_to_end(&mut part)? > 0 {
-                part_hashes.push(BlobHash::of(&part));
-                part.clear();
-            }
-            Ok(FileIdentity { len_bytes: self.len_bytes, part_hashes })
-        })
     }
 
     pub(super) fn content(&self, bytes_max: usize) -> io::Result<Vec<u8>> {

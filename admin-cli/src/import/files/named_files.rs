@@ -3,7 +3,7 @@
 use std::{
     collections::HashMap,
     fs,
-    path::{Component, Path, PathBuf},
+    path::{Path, PathBuf},
 };
 
 use triton_spreadsheet::cell_text;
@@ -16,6 +16,8 @@ use crate::import::plan::Remarks;
 pub(in crate::import) struct NamedFiles {
     /// The folder of the table.
     base: PathBuf,
+    /// Further folders that the command names.
+    allowed: Vec<PathBuf>,
     folders: HashMap<PathBuf, ByLook<PathBuf>>,
     archives: HashMap<PathBuf, ByLook<SourceFile>>,
 }
@@ -23,13 +25,18 @@ pub(in crate::import) struct NamedFiles {
 type ByLook<T> = HashMap<String, Vec<T>>;
 
 impl NamedFiles {
-    pub(in crate::import) fn beside(table: &Path) -> Self {
+    pub(in crate::import) fn beside(table: &Path, allowed: Vec<PathBuf>) -> Self {
         let base = table.parent().unwrap_or(table).to_owned();
-        Self { base, folders: HashMap::new(), archives: HashMap::new() }
+        Self { base, allowed, folders: HashMap::new(), archives: HashMap::new() }
     }
 
     /// A missing file is no error yet, because a row that is complete on the server does not need it.
-    pub(in crate::import) fn get(&mut self, row: usize, cell: &str, remarks: &mut Remarks) -> SourceFile {
+    pub(in crate::import) fn get(
+        &mut self,
+        row: usize,
+        cell: &str,
+        remarks: &mut Remarks,
+    ) -> Result<SourceFile, String> {
         let missing =
             || SourceFile { path: PathBuf::new(), ..SourceFile::new(cell.replace('\\', "/").into(), 0, None) };
         let found = self.find(cell, remarks).unwrap_or_else(missing);
@@ -40,12 +47,18 @@ impl NamedFiles {
                 "Its path names a drive or a server of Windows. Remove the part before the table's folder.",
             );
         }
-        let climbs = file.path.components().any(|part| part == Component::ParentDir);
-        if file.exists() && (climbs || !file.path.starts_with(&self.base)) {
-            remarks
-                .note(&file, "It lies outside of the table's folder. Check this if other people filled in the table.");
+        if file.exists() && !self.may_reach(&file) {
+            return Err(
+                "It names a file outside of the table's folder. If you trust the table, add --allow-folder.".to_owned()
+            );
         }
-        file
+        Ok(file)
+    }
+
+    /// Follows links. For a file in an archive, the place of the archive counts.
+    fn may_reach(&self, file: &SourceFile) -> bool {
+        let real = file.location().ancestors().find(|path| path.is_file()).and_then(|path| path.canonicalize().ok());
+        real.is_some_and(|real| self.allowed.iter().chain([&self.base]).any(|folder| real.starts_with(folder)))
     }
 
     pub(in crate::import) fn find(&mut self, cell: &str, remarks: &mut Remarks) -> Option<SourceFile> {

@@ -2,7 +2,6 @@
 
 use std::{
     collections::{HashMap, HashSet},
-    io,
     path::Path,
 };
 
@@ -92,18 +91,13 @@ fn by_copies(plan: &mut Plan, default: Visibility, remarks: &mut Remarks) {
             continue;
         }
         // The upload reports the files that cannot be read.
-        let hashes: Vec<String> = group.iter().map(|video| hash(&video.file).unwrap_or_default()).collect();
+        let hash = |file: &SourceFile| file.hashes().map_or_default(|hashes| hashes.content_hash().to_string());
+        let hashes: Vec<String> = group.iter().map(|video| hash(&video.file)).collect();
         let by_hash = narrowest(group.iter().zip(&hashes).map(|(video, hash)| (hash.clone(), stated(video))));
         for (video, hash) in group.iter_mut().zip(&hashes) {
             restrict(video, by_hash[hash], "A copy of this file has a narrower audience, which counts.", remarks);
         }
     }
-}
-
-fn hash(file: &SourceFile) -> io::Result<String> {
-    let mut hasher = blake3::Hasher::new();
-    file.read(|content| io::copy(content, &mut hasher))?;
-    Ok(hasher.finalize().to_string())
 }
 
 fn narrowest(answers: impl Iterator<Item = (String, Visibility)>) -> HashMap<String, Visibility> {

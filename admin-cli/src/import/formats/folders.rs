@@ -13,6 +13,7 @@ use super::{
     meetings::{self, Meeting},
     nfo,
     photos::Libraries,
+    twins,
     yt_dlp::{self, Pairing},
 };
 use crate::import::{
@@ -23,6 +24,7 @@ use crate::import::{
 /// Returns the videos that are in no playlist.
 pub(super) fn read(pool: &mut Pool, plan: &mut Plan, defaults: &Defaults, remarks: &mut Remarks) -> Vec<usize> {
     let files = meetings::without_other_views(pool.take_all(SourceFile::is_media), remarks);
+    let (files, twins) = twins::grouped(&twins::without_intermediates(files, pool, remarks), remarks);
     let pairings = yt_dlp::pair(&files, pool, plan);
     let libraries = Libraries::read(pool, remarks);
     let mut counts: HashMap<PathBuf, usize> = HashMap::new();
@@ -30,9 +32,9 @@ pub(super) fn read(pool: &mut Pool, plan: &mut Plan, defaults: &Defaults, remark
         *counts.entry(file.folder().to_owned()).or_default() += 1;
     }
     let (mut plain, mut downloaded) = (Vec::new(), Vec::new());
-    for (file, pairing) in files.into_iter().zip(pairings) {
+    for ((file, twins), pairing) in files.into_iter().zip(twins).zip(pairings) {
         let is_alone = counts[file.folder()] == 1;
-        let mut video = PlannedVideo { visibility: defaults.visibility, ..PlannedVideo::of(file) };
+        let mut video = PlannedVideo { twins, visibility: defaults.visibility, ..PlannedVideo::of(file) };
         add_details(&mut video, is_alone, pool, remarks);
         let mut membership = None;
         match pairing {

@@ -9,6 +9,7 @@ pub mod nfo;
 mod peertube;
 pub mod photos;
 pub mod takeout;
+mod twins;
 mod yt_dlp;
 
 use std::{

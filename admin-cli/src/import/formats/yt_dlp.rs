@@ -26,7 +26,7 @@ const ENDING: &str = ".info.json";
 /// The result of the search for the `.info.json` of a video.
 #[derive(Debug)]
 pub(super) enum Pairing {
-    Info(SourceFile),
+    Info(Box<SourceFile>),
     /// It may be a download, but has no details, for this reason.
     Doubtful(&'static str),
     Plain,
@@ -112,7 +112,7 @@ pub(super) fn pair(videos: &[SourceFile], pool: &mut Pool, plan: &mut Plan) -> V
     claims.sort_by_key(|(rank, ..)| *rank);
     for (_, index, info) in claims {
         if let Some(file) = pool.take(&info.file.path) {
-            pairings[index] = Pairing::Info(file);
+            pairings[index] = Pairing::Info(Box::new(file));
         }
     }
     plan.listings.extend(infos.into_iter().map(|info| info.listing));

@@ -14,12 +14,21 @@ use std::{
 
 use triton_api::{BlobHash, CollectionId, Language, VideoId, rest::account::User};
 
+use super::StepError;
 use crate::{connection::Session, failure::Failure, upload::state_folder};
 
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Step<'a> {
-    /// A file with this size and this first part has become a video.
+    /// The bytes with this hash belong to a video.
+    Bytes(BlobHash),
+    /// Some of those bytes have this size.
+    Size(u64),
+    /// A file with this size and this first part has become a video. Release 0.6.0 has written this instead of `Bytes`.
     Upload(u64, BlobHash),
+    /// The latest recording with this name. The result is JSON.
+    Recording(BlobHash),
+    /// The result is the hash of the first part of the file with this stamp.
+    Start(BlobHash),
     /// The file with this stamp has become a video.
     File(BlobHash),
     /// The file with this stamp was read completely. The result is the hash of its content.
@@ -36,6 +45,10 @@ pub(super) enum Step<'a> {
 impl Step<'_> {
     fn key(self) -> String {
         match self {
+            Self::Bytes(content) => format!("bytes/{content}"),
+            Self::Size(len_bytes) => format!("size/{len_bytes}"),
+            Self::Recording(name) => format!("recording/{name}"),
+            Self::Start(stamp) => format!("start/{stamp}"),
             Self::Upload(len_bytes, start) => format!("upload/{len_bytes}/{start}"),
             Self::File(stamp) => format!("file/{stamp}"),
             Self::Content(stamp) => format!("content/{stamp}"),
@@ -87,6 +100,17 @@ impl History {
 
     pub(super) fn result<Id: FromStr>(&self, step: Step<'_>) -> Option<Id> {
         self.steps.get(&step.key())?.parse().ok()
+    }
+
+    /// Calls `read` unless an earlier run has done that.
+    pub(super) fn hash(
+        &mut self,
+        step: Step<'_>,
+        read: impl FnOnce() -> io::Result<BlobHash>,
+    ) -> Result<BlobHash, StepError> {
+        let hash = self.result(step).map_or_else(read, Ok)?;
+        self.add(step, hash)?;
+        Ok(hash)
     }
 
     pub(super) fn add(&mut self, step: Step<'_>, result: impl Display) -> Result<(), Failure> {

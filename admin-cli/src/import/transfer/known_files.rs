@@ -1,153 +1,139 @@
-//! Finds out what the server has of a file. Two files are the same only if all their bytes are.
-
-use std::collections::HashSet;
+//! Bytes that once became a video are not uploaded again, whatever has happened to the file or the video since.
+//!
+//! The server knows the files that it still has, and the history knows the others. A file's path and times only save
+//! reading it again.
 
 use triton_api::{
     BlobHash, VideoId,
     rest::{
-        library::{FileIdentity, HASHED_PART_BYTES, PART_HASHES_MAX},
-        video::{Video, VideoQuery},
+        library::{FileIdentity, PART_HASHES_MAX},
+        video::Video,
     },
 };
 
 use super::{StepError, Transfer, history::Step, if_found, is_own};
-use crate::import::files::SourceFile;
+use crate::import::files::{SourceFile, duration::is_same_length};
 
 const REPLACED: &str = "Its video has another file now. Upload it yourself if you need both.";
-const REMOVED: &str = "Its video was deleted after its import, or has another file now.";
-const DELETED: &str = "Its video was deleted after an earlier import, and can be restored.";
+const TRASHED: &str = "Its video was deleted, and can be restored from the trash.";
+const GONE: &str = "Its video was deleted, or you can no longer see it. --include-deleted uploads it again.";
 
-/// A file, and what is known of it before any request.
+/// The result of the search for a file.
+#[derive(Debug)]
+pub(super) enum Known {
+    New,
+    Present(Box<Video>),
+    /// This video has only the beginning of the recording, or only its audio.
+    Incomplete(VideoId),
+    /// The file belongs to this video, and is not uploaded for this reason.
+    LeftOut(VideoId, &'static str),
+}
+
+/// A file, and what the history knows of it.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct WantedFile<'a> {
     pub(super) file: &'a SourceFile,
     /// The hash of its first part.
     pub(super) start: BlobHash,
-    /// The video that an earlier run may have made of it. It can have another owner by now.
+    /// The video that an earlier run has made of it. It can have another owner by now.
     pub(super) earlier: Option<VideoId>,
-    /// True if `earlier` was made of exactly this file.
-    pub(super) is_unchanged: bool,
-}
-
-impl<'a> WantedFile<'a> {
-    pub(super) fn of(file: &'a SourceFile) -> Result<Self, StepError> {
-        let start = file.identity(1)?.part_hashes.pop();
-        let start = start.ok_or_else(|| StepError::Refused("The file is empty.".to_owned()))?;
-        Ok(Self { file, start, earlier: None, is_unchanged: false })
-    }
-
-    fn beginning(self) -> FileIdentity {
-        FileIdentity { len_bytes: self.file.len_bytes, part_hashes: vec![self.start] }
-    }
-
-    fn is_earlier(self, video: &Video) -> bool {
-        self.earlier == Some(video.id)
-    }
+    /// False if the history has only the size and the first part of that video's file.
+    is_certain: bool,
 }
 
 impl Transfer<'_> {
-    /// The caller's video with this file. The whole file is only read if a video has its size and its first part.
-    pub(super) async fn find(&self, wanted: WantedFile<'_>) -> Result<Option<Video>, StepError> {
-        let mut videos = self.videos_with(wanted, &wanted.beginning(), false).await?;
-        let has_one_file = |video: &Video| video.files.as_ref().is_none_or(|files| files.former.is_empty());
-        let is_certain =
-            wanted.is_unchanged && videos.iter().any(|video| wanted.is_earlier(video) && has_one_file(video));
-        if !is_certain {
-            videos = self.confirmed(wanted, videos, false).await?;
+    /// Reads nothing of an unchanged file, and all of a new one only if the history has its size.
+    pub(super) fn wanted<'a>(&mut self, file: &'a SourceFile) -> Result<WantedFile<'a>, StepError> {
+        let start = self.history.hash(Step::Start(file.stamp()), || file.first_part_hash())?;
+        let mut certain = self.history.result(Step::File(file.stamp()));
+        if certain.is_none() && self.history.has(Step::Size(file.len_bytes)) {
+            certain = self.history.result(Step::Bytes(file.hashes()?.content_hash()));
         }
-        Ok(videos.into_iter().max_by_key(|video| wanted.is_earlier(video)))
+        let earlier = certain.or_else(|| self.history.result(Step::Upload(file.len_bytes, start)));
+        Ok(WantedFile { file, start, earlier, is_certain: certain.is_some() })
     }
 
-    /// The reason why a file that [`Self::find`] does not find must not be uploaded: somebody has removed it.
-    pub(super) async fn removal(&mut self, mut wanted: WantedFile<'_>) -> Result<Option<&'static str>, StepError> {
-        if self.is_watching && wanted.is_unchanged {
-            return Ok(Some(REMOVED));
-        }
-        let alike = self.videos_with(wanted, &wanted.beginning(), true).await?;
-        let is_earlier_alike = alike.iter().any(|video| wanted.is_earlier(video));
-        let same = self.confirmed(wanted, alike, true).await?;
-        if is_earlier_alike && !same.iter().any(|video| wanted.is_earlier(video)) {
-            wanted.earlier = None;
-        }
-        if self.is_deleted(wanted.earlier).await? {
-            return Ok(Some(DELETED));
-        }
-        let is_former = same.iter().any(|video| video.deleted_at.is_none());
-        Ok((is_former || self.is_replaced(wanted).await?).then_some(REPLACED))
+    pub(super) fn remember(&mut self, file: &SourceFile, video: VideoId) -> Result<(), StepError> {
+        self.history.add(Step::Size(file.len_bytes), "known")?;
+        self.history.add(Step::Bytes(file.hashes()?.content_hash()), video)?;
+        Ok(self.history.add(Step::File(file.stamp()), video)?)
     }
 
-    /// Reads the whole file, unless an earlier run has done that and it has not changed since.
-    pub(super) fn content_hash(&mut self, file: &SourceFile) -> Result<BlobHash, StepError> {
-        let step = Step::Content(file.stamp());
-        if let Some(known) = self.history.result(step) {
-            return Ok(known);
+    pub(super) async fn look_up(&self, wanted: WantedFile<'_>) -> Result<Known, StepError> {
+        if let Some(video) = self.search(wanted, false).await? {
+            return Ok(Known::Present(Box::new(video)));
         }
-        let hash = file.identity(usize::MAX)?.content_hash();
-        self.history.add(step, hash)?;
-        Ok(hash)
+        if let Some(video) = self.search(wanted, true).await? {
+            return Ok(Known::LeftOut(video.id, if video.deleted_at.is_some() { TRASHED } else { REPLACED }));
+        }
+        let Some(earlier) = wanted.earlier else { return Ok(Known::New) };
+        Ok(match self.look_up_video(wanted.file, earlier).await? {
+            // The search has compared all bytes, so only the beginnings are equal.
+            Known::Present(video) if !wanted.is_certain && video.can_manage => Known::New,
+            known => known,
+        })
     }
 
-    /// The videos that have all of the file, among the `alike` ones that have its beginning.
-    async fn confirmed(
+    /// Finds out what has become of the video to which a file belongs.
+    pub(super) async fn look_up_video(&self, file: &SourceFile, id: VideoId) -> Result<Known, StepError> {
+        let Some(video) = self.video(id).await? else { return Ok(self.gone(id)) };
+        let is_arriving = video.files.as_ref().is_some_and(|files| files.replacement.as_ref() == Some(&file.name));
+        let fits = video.original_bytes == file.len_bytes || is_same_length(video.duration_ms, file.duration_ms());
+        Ok(if self.is_of_another_row(&video) {
+            Known::New
+        } else if is_arriving || (fits && has_first_file(&video)) {
+            Known::Present(Box::new(video))
+        } else {
+            Known::LeftOut(id, REPLACED)
+        })
+    }
+
+    /// Returns `None` if the video is deleted, or hidden from the caller.
+    pub(super) async fn video(&self, id: VideoId) -> Result<Option<Video>, StepError> {
+        self.patiently(async || if_found(self.session.client.video(id).await)).await
+    }
+
+    pub(super) fn gone(&self, id: VideoId) -> Known {
+        if self.include_deleted { Known::New } else { Known::LeftOut(id, GONE) }
+    }
+
+    /// The caller's video with this file. With `is_removed`, it is in the trash or has the file as a former one.
+    pub(super) async fn search(&self, wanted: WantedFile<'_>, is_removed: bool) -> Result<Option<Video>, StepError> {
+        let mut identity = FileIdentity { len_bytes: wanted.file.len_bytes, part_hashes: vec![wanted.start] };
+        let Some(alike) = self.video_with(&identity, wanted.earlier, is_removed).await? else { return Ok(None) };
+        if wanted.is_certain && wanted.earlier == Some(alike.id) && (is_removed || has_first_file(&alike)) {
+            return Ok(Some(alike));
+        }
+        identity.part_hashes = wanted.file.hashes()?.parts.iter().copied().take(PART_HASHES_MAX).collect();
+        self.video_with(&identity, wanted.earlier, is_removed).await
+    }
+
+    /// Prefers the `earlier` video, whoever owns it now.
+    pub(super) async fn video_with(
         &self,
-        wanted: WantedFile<'_>,
-        alike: Vec<Video>,
-        is_removed: bool,
-    ) -> Result<Vec<Video>, StepError> {
-        if alike.is_empty() || wanted.file.len_bytes <= HASHED_PART_BYTES {
-            return Ok(alike);
-        }
-        self.videos_with(wanted, &wanted.file.identity(PART_HASHES_MAX)?, is_removed).await
-    }
-
-    async fn videos_with(
-        &self,
-        wanted: WantedFile<'_>,
         identity: &FileIdentity,
+        earlier: Option<VideoId>,
         is_removed: bool,
-    ) -> Result<Vec<Video>, StepError> {
+    ) -> Result<Option<Video>, StepError> {
         let client = &self.session.client;
         let search = async || {
             if is_removed { client.find_removed_file(identity).await } else { client.find_file(identity).await }
         };
         let mut videos = Vec::new();
         for video in self.patiently(search).await?.items {
-            if wanted.is_earlier(&video) || is_own(video.can_own, video.is_own)? {
+            if !self.is_of_another_row(&video) && (earlier == Some(video.id) || is_own(video.can_own, video.is_own)?) {
                 videos.push(video);
             }
         }
-        // Two rows with their own old ids may have the same file.
-        videos.retain(|video| !self.is_of_table || video.old_id.is_none());
-        Ok(videos)
+        Ok(videos.into_iter().max_by_key(|video| earlier == Some(video.id)))
     }
 
-    /// Returns true if the video is in the trash. Only the list of deleted videos shows that.
-    async fn is_deleted(&mut self, id: Option<VideoId>) -> Result<bool, StepError> {
-        let Some(id) = id else { return Ok(false) };
-        if self.trash.is_none() {
-            let mut query = VideoQuery { all: true, deleted: true, limit: Some(100), ..VideoQuery::default() };
-            let mut trash = HashSet::new();
-            loop {
-                let page = self.patiently(async || self.session.client.videos(&query).await).await?;
-                trash.extend(page.items.iter().map(|video| video.id));
-                query.cursor = page.next_cursor;
-                if query.cursor.is_none() {
-                    break;
-                }
-            }
-            self.trash = Some(trash);
-        }
-        Ok(self.trash.as_ref().is_some_and(|trash| trash.contains(&id)))
+    /// Two rows with their own old ids may have the same file.
+    fn is_of_another_row(&self, video: &Video) -> bool {
+        self.is_of_table && video.old_id.is_some()
     }
+}
 
-    /// Covers a former file that has expired. The history may confuse files with the same size and first part, so the
-    /// video's present file must differ in one of them.
-    async fn is_replaced(&self, wanted: WantedFile<'_>) -> Result<bool, StepError> {
-        let Some(id) = wanted.earlier else { return Ok(false) };
-        let beginning = wanted.beginning();
-        let alike = self.patiently(async || self.session.client.find_file(&beginning).await).await?.items;
-        let video = self.patiently(async || if_found(self.session.client.video(id).await)).await?;
-        Ok(video
-            .is_some_and(|video| video.original_bytes != beginning.len_bytes || (video.can_manage && alike.is_empty())))
-    }
+fn has_first_file(video: &Video) -> bool {
+    video.files.as_ref().is_none_or(|files| files.former.is_empty() && files.version == Some(1))
 }

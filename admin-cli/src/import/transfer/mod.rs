@@ -3,16 +3,17 @@
 pub mod collections;
 mod history;
 mod known_files;
+mod recordings;
 mod scopes;
 mod sending;
 pub(super) mod table_rows;
 mod videos;
 pub(super) mod watched_videos;
 
-use std::{collections::HashSet, time::Duration};
+use std::time::Duration;
 
 use indicatif::ProgressBar;
-use triton_api::{ProblemType, VideoId, rest::account::User};
+use triton_api::{ProblemType, rest::account::User};
 use triton_client::ClientError;
 
 use self::history::History;
@@ -33,18 +34,20 @@ struct Transfer<'a> {
     /// False if the API token lacks the scope `manage`.
     can_manage: bool,
     is_of_table: bool,
-    /// True if nobody looks at the result, so that a permanently deleted video must not come back.
-    is_watching: bool,
+    include_deleted: bool,
     history: History,
-    /// The deleted videos, as soon as they are needed.
-    trash: Option<HashSet<VideoId>>,
     report: &'a mut Report,
     bar: ProgressBar,
 }
 
-pub(super) async fn run(session: &Session, plan: &Plan, report: &mut Report) -> Result<(), Failure> {
+pub(super) async fn run(
+    session: &Session,
+    plan: &Plan,
+    include_deleted: bool,
+    report: &mut Report,
+) -> Result<(), Failure> {
     let total_bytes = plan.videos.iter().map(|video| video.file.len_bytes).sum();
-    let mut transfer = Transfer::open(session, total_bytes, report).await?;
+    let mut transfer = Transfer { include_deleted, ..Transfer::open(session, total_bytes, report).await? };
     let result = transfer.run(plan, &(0..plan.videos.len()).collect::<Vec<_>>()).await;
     transfer.bar.finish_and_clear();
     result.map(drop)
@@ -56,17 +59,7 @@ impl<'a> Transfer<'a> {
         let user = caller.user.filter(|_| !caller.open);
         let history = History::open(session, user.as_ref(), report.dry_run);
         let bar = progress_bar::transfer(total_bytes, "");
-        Ok(Self {
-            session,
-            user,
-            can_manage: true,
-            is_of_table: false,
-            is_watching: false,
-            history,
-            trash: None,
-            report,
-            bar,
-        })
+        Ok(Self { session, user, can_manage: true, is_of_table: false, include_deleted: false, history, report, bar })
     }
 
     /// Imports the videos of the plan with these indexes. Returns those for which a step was refused.

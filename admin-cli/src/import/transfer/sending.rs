@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use triton_api::rest::video::Video;
-use triton_client::{ClientError, UploadDetails, UploadTarget};
+use triton_client::{ClientError, UploadTarget};
 
 use super::{StepError, Transfer, known_files::WantedFile};
 use crate::{
@@ -12,9 +12,10 @@ use crate::{
 };
 
 impl Transfer<'_> {
-    pub(super) async fn upload(&self, wanted: WantedFile<'_>, details: &UploadDetails) -> Result<Video, StepError> {
+    pub(super) async fn upload(&self, wanted: WantedFile<'_>, target: UploadTarget<'_>) -> Result<Video, StepError> {
+        // The history needs the hashes, and the file may be gone after its upload.
+        wanted.file.hashes()?;
         let source = source(wanted.file);
-        let target = UploadTarget::NewVideo(details);
         let position = self.bar.position();
         let mut sender = Sender::new(self.session);
         let mut is_repeated = false;
@@ -22,7 +23,7 @@ impl Transfer<'_> {
             if std::mem::replace(&mut is_repeated, true) {
                 self.session.client.check_upload(target).await?;
                 // The server may have got the whole file before the connection broke.
-                if let Some(found) = self.find(wanted).await.transpose() {
+                if let Some(found) = self.search(wanted, false).await.transpose() {
                     return Ok(found);
                 }
             }

@@ -11,12 +11,13 @@ use triton_api::{
     },
 };
 
-use super::{OLD_SERVER, StepError, Transfer, history::Step, if_found, known_files::WantedFile, videos::Arrival};
+use super::{OLD_SERVER, StepError, Transfer, history::Step, if_found, videos::Arrival};
 use crate::{
     connection::Session,
     failure::Failure,
     import::{
         by_table::PlannedRow,
+        files::SourceFile,
         plan::{Remarks, narrower},
         report::{CollectionLine, Outcome, Report, VideoLine},
     },
@@ -32,9 +33,10 @@ pub(in crate::import) async fn run(
     report: &mut Report,
 ) -> Result<(), Failure> {
     let total_bytes = rows.iter().map(|row| row.video.file.len_bytes).sum();
-    let transfer = Transfer { is_of_table: true, ..Transfer::open(session, total_bytes, report).await? };
+    let transfer =
+        Transfer { is_of_table: true, include_deleted, ..Transfer::open(session, total_bytes, report).await? };
     let old_ids = rows.iter().filter_map(|row| row.cells.old_id.as_deref()).collect();
-    let mut run = TableRun { transfer, include_deleted, old_ids, files: HashMap::new(), collections: HashMap::new() };
+    let mut run = TableRun { transfer, old_ids, files: HashMap::new(), collections: HashMap::new() };
     let result = run.all(rows).await;
     run.transfer.bar.finish_and_clear();
     result
@@ -42,7 +44,6 @@ pub(in crate::import) async fn run(
 
 struct TableRun<'a> {
     transfer: Transfer<'a>,
-    include_deleted: bool,
     old_ids: HashSet<&'a str>,
     /// The rows so far, by the fingerprints of their files.
     files: HashMap<BlobHash, Vec<&'a PlannedRow>>,
@@ -101,7 +102,8 @@ impl<'a> TableRun<'a> {
 
     async fn send(&self, rows: Vec<TableRow>) -> Result<Vec<ImportedRow>, Failure> {
         let dry_run = self.transfer.report.dry_run;
-        let request = TableImport { rows, dry_run, include_deleted: self.include_deleted, compares_content: true };
+        let include_deleted = self.transfer.include_deleted;
+        let request = TableImport { rows, dry_run, include_deleted, compares_content: true };
         let client = &self.transfer.session.client;
         match self.transfer.patiently(async || if_found(client.import_rows(&request).await)).await {
             Ok(Some(page)) => Ok(page.items),
@@ -187,17 +189,9 @@ impl<'a> TableRun<'a> {
     /// Returns `None` if the file is left out.
     async fn upload(&mut self, row: &PlannedRow, cells: TableRow) -> Result<Option<(Arrival, ImportedRow)>, StepError> {
         let file = &row.video.file;
-        let wanted = WantedFile::of(file)?;
         // An earlier run may have stopped right after the upload, or a recovery may have lost its records.
-        let (outcome, mut video) = if let Some(video) = self.transfer.find(wanted).await? {
-            (Outcome::Present, video)
-        } else if let Some(reason) = self.transfer.removal(wanted).await? {
-            self.remarks().note(file, reason);
-            return Ok(None);
-        } else {
-            (Outcome::New, self.transfer.upload(wanted, &self.transfer.details(&row.video)).await?)
-        };
-        self.transfer.finish_details(&row.video, outcome, &mut video).await?;
+        let arrival = self.transfer.find_or_upload(&row.video).await?;
+        let Some(Arrival { outcome, video: Some(video) }) = arrival else { return Ok(None) };
         let answer = self.send_one(row, TableRow { video_id: Some(video.id), ..cells }).await?;
         if let Some(content_hash) = answer.content_hash.filter(|_| answer.video_id == Some(video.id)) {
             self.transfer.history.add(Step::Content(file.stamp()), content_hash)?;
@@ -299,6 +293,12 @@ impl<'a> TableRun<'a> {
 
     fn remarks(&mut self) -> &mut Remarks {
         &mut self.transfer.report.remarks
+    }
+}
+
+impl Transfer<'_> {
+    fn content_hash(&mut self, file: &SourceFile) -> Result<BlobHash, StepError> {
+        self.history.hash(Step::Content(file.stamp()), || Ok(file.hashes()?.content_hash()))
     }
 }
 

@@ -8,9 +8,9 @@ use triton_api::{
         video::{Video, VideoPatch, VideoState},
     },
 };
-use triton_client::UploadDetails;
+use triton_client::{UploadDetails, UploadTarget};
 
-use super::{StepError, Transfer, history::Step, known_files::WantedFile};
+use super::{StepError, Transfer, history::Step, known_files::Known};
 use crate::{
     commands::audience_flags::who_can_watch,
     failure::Failure,
@@ -36,9 +36,8 @@ impl Transfer<'_> {
         let Some(arrival) = self.unless_refused(&planned.file, result)?.flatten() else { return Ok(None) };
         self.report.videos.push(VideoLine::new(planned, arrival.outcome, arrival.video.as_ref()));
         let Some(video) = &arrival.video else { return Ok(Some(arrival)) };
-        let exceeds_plan = |visibility| narrower(planned.visibility, visibility) != visibility;
-        let is_wider = exceeds_plan(video.visibility);
-        if is_wider || video.audience.as_ref().is_some_and(|audience| exceeds_plan(audience.visibility)) {
+        let is_wider = narrower(planned.visibility, video.visibility) != video.visibility;
+        if has_wider_audience(planned, video) {
             let reason = "Its video is already there, and keeps a wider audience than this import would give it. \
                           `tritonctl video edit ID --visibility private --no-collection` hides it.";
             let source = format!("{}: {} {}", planned.file, video.id, who_can_watch(video.audience.as_ref()));
@@ -72,33 +71,42 @@ impl Transfer<'_> {
         Ok(Some(arrival))
     }
 
-    async fn find_or_upload(&mut self, planned: &PlannedVideo) -> Result<Option<Arrival>, StepError> {
+    /// The one way of a file to the server, from a folder, a table or a watched folder. Returns `None` if it is left out.
+    pub(super) async fn find_or_upload(&mut self, planned: &PlannedVideo) -> Result<Option<Arrival>, StepError> {
         let file = &planned.file;
-        let wanted = WantedFile::of(file)?;
-        let step = Step::Upload(file.len_bytes, wanted.start);
-        let of_same_file = self.history.result(Step::File(file.stamp()));
-        let earlier = of_same_file.or_else(|| self.history.result(step));
-        let wanted = WantedFile { earlier, is_unchanged: of_same_file.is_some(), ..wanted };
-        let (outcome, mut video) = if let Some(video) = self.find(wanted).await? {
-            (Outcome::Present, video)
-        } else if let Some(reason) = self.removal(wanted).await? {
-            self.report.remarks.note(file, reason);
-            return Ok(None);
-        } else if self.report.dry_run {
-            return Ok(Some(Arrival { outcome: Outcome::New, video: None }));
-        } else {
-            (Outcome::New, self.upload(wanted, &self.details(planned)).await?)
+        let wanted = self.wanted(file)?;
+        let remembered = self.history.result(Step::File(file.stamp()));
+        let mut earlier = wanted.earlier;
+        let (outcome, mut video) = match self.look_up_recording(planned, wanted).await? {
+            Known::Present(video) => (Outcome::Present, *video),
+            Known::LeftOut(video, reason) => {
+                self.report.remarks.note(file, reason);
+                if remembered != Some(video) {
+                    self.remember_recording(planned, video, false)?;
+                }
+                return Ok(None);
+            }
+            _ if self.report.dry_run => return Ok(Some(Arrival { outcome: Outcome::New, video: None })),
+            Known::Incomplete(video) => {
+                earlier = Some(video);
+                let replaced = self.upload(wanted, UploadTarget::Replacement { video, watch_again: false }).await?;
+                self.report.remarks.note(file, "Its video had only a part of this recording, and gets this file now.");
+                (Outcome::New, replaced)
+            }
+            Known::New => (Outcome::New, self.upload(wanted, UploadTarget::NewVideo(&self.details(planned))).await?),
         };
         if earlier != Some(video.id) {
             self.finish_details(planned, outcome, &mut video).await?;
         }
-        self.history.add(step, video.id)?;
-        self.history.add(Step::File(file.stamp()), video.id)?;
+        if outcome == Outcome::New || remembered != Some(video.id) {
+            let has_file = outcome == Outcome::New || video.original_bytes == file.len_bytes;
+            self.remember_recording(planned, video.id, has_file)?;
+        }
         Ok(Some(Arrival { outcome, video: Some(video) }))
     }
 
     /// Sets the details that an upload cannot carry.
-    pub(super) async fn finish_details(
+    async fn finish_details(
         &mut self,
         planned: &PlannedVideo,
         outcome: Outcome,
@@ -130,7 +138,7 @@ impl Transfer<'_> {
         Ok(())
     }
 
-    pub(super) fn details(&self, planned: &PlannedVideo) -> UploadDetails {
+    fn details(&self, planned: &PlannedVideo) -> UploadDetails {
         UploadDetails {
             title: Some(planned.title.clone()),
             description: Some(planned.description.clone()),
@@ -172,4 +180,10 @@ impl Transfer<'_> {
         }
         Ok(self.history.add(step, video.id)?)
     }
+}
+
+/// Returns true if the video, its home or a loan has a wider visibility than the import would give it.
+pub(super) fn has_wider_audience(planned: &PlannedVideo, video: &Video) -> bool {
+    let exceeds_plan = |visibility| narrower(planned.visibility, visibility) != visibility;
+    exceeds_plan(video.visibility) || video.audience.as_ref().is_some_and(|audience| exceeds_plan(audience.visibility))
 }

@@ -20,7 +20,7 @@ pub(in crate::import) async fn run(
     mut ready: Vec<usize>,
     report: &mut Report,
 ) -> Result<Vec<usize>, Failure> {
-    let mut transfer = Transfer { is_watching: true, ..Transfer::open(session, 0, report).await? };
+    let mut transfer = Transfer::open(session, 0, report).await?;
     let step_of = |index: usize| Step::Watched(states[index]);
     ready.retain(|index| !transfer.history.has(step_of(*index)));
     let mut refused = Vec::new();
@@ -40,12 +40,10 @@ pub(in crate::import) async fn run(
 }
 
 /// For each video, a hash of its files and its playlists. The first video of a folder gets its playlist with the second.
-///
-/// New permissions change no hash, because deleted videos would then come back.
 pub(in crate::import) fn states_of(plan: &Plan) -> Vec<BlobHash> {
     let mut states = vec![Vec::new(); plan.videos.len()];
     for (video, state) in plan.videos.iter().zip(&mut states) {
-        for file in std::iter::once(&video.file).chain(video.captions.iter().map(|caption| &caption.file)) {
+        for file in video.files().chain(video.captions.iter().map(|caption| &caption.file)) {
             state.extend(file.location().as_os_str().as_encoded_bytes());
             state.extend(format!("\0{} {:?}\0", file.len_bytes, file.times.modified).as_bytes());
         }

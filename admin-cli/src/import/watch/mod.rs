@@ -10,6 +10,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use jiff::Timestamp;
 use triton_api::BlobHash;
 
 use self::settling::{FileState, Settling, belongs_to};
@@ -28,13 +29,15 @@ const SCAN_PAUSE: Duration = Duration::from_secs(5);
 const SCAN_PAUSE_PER_FILE: Duration = Duration::from_millis(2);
 /// The pause after the server could not be used.
 const OUTAGE_PAUSE: Duration = Duration::from_secs(15);
-/// The pauses after the refusal of a file. Each is twice as long as the one before.
-const REFUSAL_PAUSE_MIN: Duration = Duration::from_secs(10 * 60);
+/// A file that was modified within this time may still have its writer.
+const RECENT_SECONDS: i64 = 24 * 3600;
+/// The first pause after the refusal of a file is the settle time. Each further one is twice as long, up to this limit.
 const REFUSAL_PAUSE_MAX: Duration = Duration::from_secs(24 * 3600);
 
 struct Watch<'a> {
     session: &'a Session,
     defaults: &'a Defaults,
+    settle_time: Duration,
     settling: Settling,
     /// The refused videos, by the state of their files. A quota or a full disk may not last.
     refusals: HashMap<BlobHash, Refusal>,
@@ -61,8 +64,15 @@ pub(super) async fn run(
         return Err(Failure::Usage(format!("--watch needs folders, but {} is none.", other.display())));
     }
     let settling = Settling::new(settle_time);
-    let mut watch =
-        Watch { session, defaults, settling, refusals: HashMap::new(), told: HashSet::new(), retry_at: None };
+    let mut watch = Watch {
+        session,
+        defaults,
+        settle_time,
+        settling,
+        refusals: HashMap::new(),
+        told: HashSet::new(),
+        retry_at: None,
+    };
     let seconds = settle_time.as_secs();
     session.output.note(&format!("Watching. A file is imported when it has not changed for {seconds} seconds."));
     let mut last_failure = None;
@@ -96,7 +106,9 @@ impl Watch<'_> {
         let mut report = Report { encode: self.defaults.encode, ..Report::default() };
         let found = files::find(folders, &mut report.remarks)?;
         let count = found.len();
-        let has_news = self.settling.record(&found, pause);
+        let recent = Timestamp::now().as_second() - RECENT_SECONDS;
+        let open = |file: &SourceFile| if file.times.modified[0] > recent { file.present_state().ok() } else { None };
+        let has_news = self.settling.record(&found, pause, open);
         let is_due = has_news || self.retry_at.is_some_and(|retry_at| retry_at <= Instant::now());
         let blocking = || found.iter().find(|file| self.settling.state_of(file) == FileState::Blocking);
         let result = if let Some(blocking) = is_due.then(blocking).flatten() {
@@ -135,7 +147,7 @@ impl Watch<'_> {
         let ready = (0..plan.videos.len()).filter(is_ready).collect();
         for index in watched_videos::run(self.session, &plan, &states, ready, report).await? {
             let earlier = self.refusals.get(&states[index]);
-            let pause = earlier.map_or(REFUSAL_PAUSE_MIN, |earlier| REFUSAL_PAUSE_MAX.min(2 * earlier.pause));
+            let pause = earlier.map_or(self.settle_time, |earlier| REFUSAL_PAUSE_MAX.min(2 * earlier.pause));
             self.refusals.insert(states[index], Refusal { retry_at: Instant::now() + pause, pause });
         }
         self.refusals.retain(|_, refusal| refusal.retry_at > now);

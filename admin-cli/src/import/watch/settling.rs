@@ -5,6 +5,8 @@
 
 use std::{collections::HashMap, path::PathBuf, time::Duration};
 
+use triton_api::BlobHash;
+
 use crate::import::files::{FileTimes, SourceFile};
 
 /// A table that keeps changing for this many settle times is the log of a recorder, and describes no video.
@@ -14,6 +16,8 @@ const LOG_SETTLE_TIMES: u32 = 10;
 struct Sighting {
     len_bytes: u64,
     times: FileTimes,
+    /// The state of the open file. Windows updates the listing of a folder late, often only when the writer closes the file.
+    opened: Option<BlobHash>,
     unchanged_for: Duration,
     /// The time since it was last settled.
     unsettled_for: Duration,
@@ -42,15 +46,28 @@ impl Settling {
     }
 
     /// Records the scan after a pause. Returns true if a video may have stopped waiting.
-    pub(super) fn record(&mut self, found: &[SourceFile], pause: Duration) -> bool {
+    ///
+    /// Calls `open` for each file that is not settled.
+    pub(super) fn record(
+        &mut self,
+        found: &[SourceFile],
+        pause: Duration,
+        open: impl Fn(&SourceFile) -> Option<BlobHash>,
+    ) -> bool {
         let mut before = std::mem::replace(&mut self.files, HashMap::with_capacity(found.len()));
         let mut has_news = false;
         for file in found {
             let earlier = before.remove(&file.path);
             let SourceFile { len_bytes, times, .. } = *file;
-            let mut seen = Sighting { len_bytes, times, unchanged_for: Duration::ZERO, unsettled_for: Duration::ZERO };
+            let unchanged = earlier.as_ref().filter(|(seen, _)| seen.len_bytes == len_bytes && seen.times == times);
+            let opened = match unchanged {
+                Some((earlier, FileState::Settled)) => earlier.opened,
+                _ => open(file),
+            };
+            let mut seen =
+                Sighting { len_bytes, times, opened, unchanged_for: Duration::ZERO, unsettled_for: Duration::ZERO };
             if let Some((earlier, state)) = &earlier {
-                if earlier.len_bytes == len_bytes && earlier.times == times {
+                if unchanged.is_some() && earlier.opened == opened {
                     seen.unchanged_for = earlier.unchanged_for + pause;
                 }
                 if *state != FileState::Settled {
@@ -97,15 +114,22 @@ mod tests {
     #[test]
     fn file_settles_once_after_it_has_stopped_growing() {
         let mut settling = Settling::new(MINUTE);
-        let news = [1, 2, 3, 3, 3].map(|len_bytes| settling.record(&[file("/a.mp4", len_bytes)], MINUTE));
+        let news = [1, 2, 3, 3, 3].map(|len_bytes| settling.record(&[file("/a.mp4", len_bytes)], MINUTE, |_| None));
         assert_eq!(news, [false, false, false, true, false]);
+    }
+
+    #[test]
+    fn file_whose_listing_is_outdated_settles_only_when_its_content_rests() {
+        let mut settling = Settling::new(MINUTE);
+        let scan = |end| settling.record(&[file("/a.mp4", 1)], MINUTE, |_| Some(BlobHash::of(&[end])));
+        assert_eq!([1, 2, 3, 3].map(scan), [false, false, false, true]);
     }
 
     #[test]
     fn end_of_a_changing_file_is_news() {
         let mut settling = Settling::new(MINUTE);
-        settling.record(&[file("/a.mp4.part", 1)], MINUTE);
-        assert!(settling.record(&[], MINUTE));
+        settling.record(&[file("/a.mp4.part", 1)], MINUTE, |_| None);
+        assert!(settling.record(&[], MINUTE, |_| None));
     }
 
     #[test]
@@ -113,7 +137,7 @@ mod tests {
         let mut settling = Settling::new(MINUTE);
         let mut scan = |len_bytes| {
             let table = [file("/status.csv", len_bytes)];
-            (settling.record(&table, MINUTE), settling.state_of(&table[0]))
+            (settling.record(&table, MINUTE, |_| None), settling.state_of(&table[0]))
         };
         assert!((0..=10).all(|len_bytes| scan(len_bytes) == (false, FileState::Blocking)));
         assert_eq!(scan(11), (true, FileState::Changing));

@@ -2,9 +2,11 @@
 
 mod archives;
 mod editing_commands;
+mod known_content;
 mod library_commands;
 mod links_as_ids;
 mod other_formats;
+mod recordings;
 mod repetition;
 mod shell;
 mod tables;

@@ -1,6 +1,6 @@
 //! Imports by a table.
 
-use std::fs;
+use std::{fs, os::unix::fs::symlink};
 
 use reqwest::Method;
 use serde_json::json;
@@ -169,4 +169,25 @@ async fn path_from_windows_loses_its_quotes_and_a_drive_gets_a_remark() {
     let report = shell.json(&["import", &table, "--dry-run"], 1);
     assert_eq!(new_videos(&report), 1);
     assert_remark(&report, "row 3", "names a drive");
+}
+
+#[tokio::test]
+async fn rows_reach_another_folder_only_if_the_command_names_it() {
+    let shell = Shell::start().await;
+    let [_, absolute, linked, _] =
+        ["1", "2", "3", "4"].map(|name| shell.write(&format!("home/{name}.mp4"), shell.clip(1)));
+    shell.zip("home/5.zip", &[entry("5.mp4", shell.clip(1))]);
+    shell.write("home/6.en.srt", SRT);
+    shell.write("sent/6.mp4", shell.clip(1));
+    symlink(linked, shell.path("sent/3.mp4")).unwrap();
+    symlink(shell.path("home"), shell.path("sent/more")).unwrap();
+    let rows = format!("../home/1.mp4,\n{absolute},\n3.mp4,\nmore/4.mp4,\nmore/5.zip/5.mp4,\n6.mp4,../home/6.en.srt");
+    let table = shell.write("sent/videos.csv", format!("file,captions\n{rows}"));
+    let report = shell.json(&["import", &table], 1);
+    for row in 2..=7 {
+        assert_remark(&report, &format!("row {row}"), "outside of the table's folder");
+    }
+    assert!(shell.videos().await.is_empty());
+    assert!(shell.run(&["import", &table, "--allow-folder", &table], 2).contains("not a directory"));
+    assert_eq!(new_videos(&shell.json(&["import", &table, "--allow-folder", &shell.path("home")], 0)), 6);
 }

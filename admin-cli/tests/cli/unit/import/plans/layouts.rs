@@ -117,3 +117,29 @@ fn parts_of_a_camera_recording_follow_each_other() {
     let titles: Vec<&str> = plan.playlists[0].videos.iter().map(|index| plan.videos[*index].title.as_str()).collect();
     assert_eq!(titles, names);
 }
+
+fn planned_names(entries: &[Entry]) -> Vec<String> {
+    plan_of(entries).0.videos.into_iter().map(|video| video.file.name).collect()
+}
+
+#[test]
+fn files_with_one_name_and_one_length_are_one_recording() {
+    let entries = [clip("a.3gp", 9), clip("a.m4a", 9), clip("a.mp4", 9), clip("b.mov", 9), clip("b.mp4", 10)];
+    assert_eq!(planned_names(&entries), ["a.mp4", "b.mov", "b.mp4"]);
+    assert_eq!(planned_names(&[clip("1/a.mov", 9), clip("2/a.mp4", 9)]), ["a.mov", "a.mp4"]);
+}
+
+#[test]
+fn unknown_length_joins_only_an_unfinished_matroska_file() {
+    assert_eq!(planned_names(&[file("a.mkv", "no length"), clip("a.mp4", 9)]), ["a.mp4"]);
+    assert_eq!(planned_names(&[file("a.avi", "no length"), clip("a.mp4", 9)]), ["a.mp4", "a.avi"]);
+}
+
+#[test]
+fn intermediate_files_of_a_download_are_left_out() {
+    let planned = |names: &[&str]| planned_names(&names.iter().map(|name| clip(name, 9)).collect::<Vec<_>>());
+    assert!(planned(&["a [video-id-01].f137.mp4"]).is_empty());
+    assert!(planned(&["a.f137.mp4", "a.f140.m4a.part"]).is_empty());
+    assert_eq!(planned(&["a.f137.mp4", "a.temp.mp4", "a.mp4"]), ["a.mp4"]);
+    assert_eq!(planned(&["Race.f1.mp4"]), ["Race.f1.mp4"]);
+}

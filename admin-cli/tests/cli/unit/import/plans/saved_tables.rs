@@ -27,7 +27,7 @@ fn read(table: impl AsRef<[u8]>) -> (Vec<PlannedRow>, String) {
     fs::write(&path, table).unwrap();
     let mut remarks = Remarks::default();
     let defaults = Defaults { visibility: Visibility::Public, language: Language::undetermined(), encode: None };
-    match by_table::read(&path, &defaults, &mut remarks) {
+    match by_table::read(&path, Vec::new(), &defaults, &mut remarks) {
         Ok(table) => (table.rows, serde_json::to_string(&remarks).unwrap()),
         Err(failure) => (Vec::new(), format!("{failure:?}")),
     }
