@@ -9,7 +9,7 @@ pub mod formats;
 pub mod plan;
 mod report;
 pub mod transfer;
-mod watch;
+pub mod watch;
 
 use std::{
     io,

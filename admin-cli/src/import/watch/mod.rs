@@ -2,7 +2,7 @@
 //!
 //! NFS and SMB send no events, so this lists the folders again and again. It opens files only after a change.
 
-mod settling;
+pub mod settling;
 
 use std::{
     collections::{HashMap, HashSet},

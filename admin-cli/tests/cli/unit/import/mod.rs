@@ -5,4 +5,5 @@ mod duration;
 mod files;
 mod formats;
 mod plans;
+mod settling;
 mod transfer_collections;
