@@ -6,6 +6,9 @@
 //! saved. The others are counted in the background. A start therefore costs about two thousand `stat` calls instead of
 //! a million.
 //!
+//! The index does not know that a crash has emptied a file. So a count also checks the lengths of the blobs that are
+//! newer than the saved count, or of all blobs if there is none.
+//!
 //! Meanwhile `/v1/node` reports `counting`, and its sums are too low. The node also reads the ends of the files that the
 //! index lacks. Until then, `/v1/partitions` marks their partitions as `unreadable`, and the leader repairs the others.
 
@@ -42,6 +45,8 @@ const RECENT_CHANGE_NANOS: i128 = 100_000_000;
 #[derive(Debug, Serialize, Deserialize)]
 struct LedgerFile {
     v: u32,
+    #[serde(default)]
+    saved_at: Timestamp,
     partitions: Vec<LedgerEntry>,
 }
 
@@ -76,8 +81,9 @@ impl Store {
         let Ok(file) = serde_json::from_slice::<LedgerFile>(&content) else { return Ok(()) };
         for entry in file.partitions.iter().filter(|entry| file.v == VERSION && entry.partition.get() < PARTITIONS) {
             let stamps = self.stamps(entry.partition)?;
+            let mut ledger = self.ledger.lock(entry.partition);
+            ledger.intact_until = file.saved_at;
             if stamps == (entry.blobs_changed, entry.tombstones_changed) {
-                let mut ledger = self.ledger.lock(entry.partition);
                 let changes = ledger.changes();
                 let LedgerEntry { blobs, bytes, tombstones, .. } = *entry;
                 ledger.store_tally(Tally { blobs, bytes, tombstones });
@@ -129,6 +135,7 @@ impl Store {
         let dir = PartitionDir::blobs(partition);
         let count_tombstones = || self.tombstone_files(partition).map(|names| names.len() as u64);
         let mut measured: HashMap<String, Option<u64>> = HashMap::new();
+        self.check_recent_lengths(partition)?;
         // Each round measures the files that the index lacks. New files are in the index, so changes add no rounds.
         loop {
             let changes = {
@@ -154,6 +161,19 @@ impl Store {
         }
     }
 
+    /// Moves the indexed files to quarantine that a crash has emptied.
+    fn check_recent_lengths(&self, partition: PartitionId) -> Result<(), StoreError> {
+        if self.ledger.lock(partition).tally().is_some() {
+            return Ok(());
+        }
+        let names = self.with_listing(PartitionDir::blobs(partition), Pass::Continues, |listing, ledger| {
+            let is_recent = |entry: &Entry| entry.summary.is_some_and(|summary| summary.at >= ledger.intact_until);
+            let recent = listing.entries.iter().filter(|(_, entry)| is_recent(entry));
+            recent.map(|(key, _)| file_name(key)).collect::<Vec<_>>()
+        })?;
+        names.iter().try_for_each(|name| self.measure(partition, name).map(drop))
+    }
+
     /// The length of a file's payload. `None` if the file is gone, or is in quarantine now.
     fn measure(&self, partition: PartitionId, name: &str) -> Result<Option<u64>, StoreError> {
         let path = data_dir::partition_path(BLOBS, partition).join(name);
@@ -174,9 +194,11 @@ impl Store {
         if saved_changes == Some(changes) || self.disk.is_read_only() {
             return Ok(changes);
         }
+        let saved_at = Timestamp::now();
         let entries = (0..PARTITIONS).map(|partition| self.ledger_entry(PartitionId::new(partition)));
         let partitions = entries.filter_map(Result::transpose).collect::<Result<Vec<_>, _>>()?;
-        let json = serde_json::to_vec(&LedgerFile { v: VERSION, partitions }).expect("a ledger is plain JSON");
+        let json =
+            serde_json::to_vec(&LedgerFile { v: VERSION, saved_at, partitions }).expect("a ledger is plain JSON");
         data_dir::write_durably(&self.disk, Path::new(LEDGER), json)?;
         Ok(changes)
     }

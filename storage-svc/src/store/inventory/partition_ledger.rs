@@ -11,6 +11,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use jiff::Timestamp;
 use triton_api::{BlobHash, BlobKey, PartitionId, rest::layout::PARTITIONS};
 
 use super::{file_counts::Stamps, set_digest::SetSum};
@@ -63,6 +64,8 @@ pub(crate) struct PartitionLedger {
     pub(crate) oldest_delete: i64,
     /// The stamps with which the directories last agreed with the counts.
     pub(super) checked_stamps: Option<Stamps>,
+    /// The blobs from before this time are part of a saved count, so they were on the disk before any crash.
+    pub(super) intact_until: Timestamp,
 }
 
 impl PartitionLedger {

@@ -27,7 +27,7 @@ fn tally(store: &Store, text: &str) -> Option<Tally> {
 }
 
 /// Saves the counts after the directories have settled, as a later stop would.
-fn save_ledger(store: &Store) {
+pub(super) fn save_ledger(store: &Store) {
     std::thread::sleep(SETTLE_TIME);
     store.save_ledger(None).unwrap();
 }
@@ -76,6 +76,26 @@ fn after_a_crash_only_changed_partitions_are_counted_again() {
     let after = store.info().unwrap();
     assert_eq!((after.blobs, after.used_bytes, after.counting), (info.blobs, info.used_bytes, false));
     assert_eq!(digests(&store), sums);
+}
+
+#[test]
+fn file_that_a_crash_has_emptied_is_no_copy() {
+    for has_ledger in [false, true] {
+        let (dir, store) = temporary();
+        put(&store, "stays", b"x").unwrap();
+        let expected = digests(&store);
+        if has_ledger {
+            save_ledger(&store);
+        }
+        put(&store, "emptied", b"x").unwrap();
+        store.save_index(1);
+        drop(store);
+        fs::write(blob_file(dir.path(), "emptied"), "").unwrap();
+        let store = open(dir.path());
+        assert_eq!(digests(&store), expected);
+        assert!(store.inventory(partition("emptied"), None, 10).unwrap().items.is_empty());
+        assert!(put(&store, "emptied", b"x").unwrap().fresh);
+    }
 }
 
 #[test]

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use super::{
     faults::open_on,
     inventory_pages::{keys_of_one_partition, list},
+    restart_counts::save_ledger,
     scripted::{Call, FaultKind, Scripted},
     *,
 };

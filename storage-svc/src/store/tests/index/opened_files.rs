@@ -45,9 +45,14 @@ fn start_after_a_crash_opens_only_the_new_blobs() {
 }
 
 #[test]
-fn count_reads_no_inode_of_an_indexed_blob() {
+fn count_reads_only_the_inodes_of_blobs_that_are_newer_than_the_ledger() {
     let stopped = Stopped::new();
-    assert_eq!(stopped.files.count(Call::Stat, "blobs/0007/", || stopped.start()), 0);
+    let store = stopped.start();
+    save_ledger(&store);
+    put(&store, &new_key(), b"x").unwrap();
+    store.save_index(1);
+    drop(store);
+    assert_eq!(stopped.files.count(Call::Stat, "blobs/0007/", || stopped.start()), 1);
 }
 
 #[test]
