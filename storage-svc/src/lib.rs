@@ -28,4 +28,4 @@ pub use http::openapi;
 pub use machine::{parse_machine, shown_machine};
 pub use node_config::{Args, Config};
 pub use serve::{Running, StartError, serve};
-pub use store::{OpenError, StoreError, blob_file, erase};
+pub use store::{OpenError, StoreError, accept_old_content, blob_file, erase};

@@ -32,6 +32,11 @@ async fn main() -> anyhow::Result<()> {
     telemetry::init(&cli.log)?;
     metrics::init();
     let config = storage_svc::Config { commit: triton_version::commit!(), ..cli.node.config()? };
+    if cli.node.accept_old_content {
+        storage_svc::accept_old_content(&config.dir)?;
+        writeln!(std::io::stdout(), "The content is accepted. Now start the node without --accept-old-content.")?;
+        return Ok(());
+    }
     let _traces = TraceExport::start("storage-svc", storage_svc::shown_machine(config.machine.as_deref()));
     let stop = CancellationToken::new();
     let mut signals = Signals::listen().context("cannot wait for signals")?;

@@ -97,6 +97,7 @@ impl Node {
 
     /// A client of another node for background work.
     pub(crate) fn client(&self, peer: &LayoutNode) -> NodeClient {
-        NodeClient::of(&self.caller, peer).in_background().sent_by(self.store.id(), self.store.uptime_seconds())
+        let client = NodeClient::of(&self.caller, peer).in_background();
+        client.sent_by(self.store.id(), self.store.uptime_seconds()).with_contact(self.store.contact_with(peer.id))
     }
 }

@@ -96,6 +96,9 @@ pub struct Args {
     /// The maximum memory for frequently requested blobs, in bytes; 0 for none [default: 1/16 of the memory]
     #[arg(long, env = "TRITON_CACHE_BYTES", value_name = "BYTES")]
     cache_bytes: Option<u64>,
+    /// Let an outdated node serve its content from its next start on, and exit; deleted videos may then return
+    #[arg(long)]
+    pub accept_old_content: bool,
     #[command(flatten)]
     secret: SecretArgs,
     #[command(flatten)]

@@ -44,6 +44,7 @@ pub(super) fn info(id: NodeId) -> NodeInfo {
         reconciling: false,
         outdated: false,
         uptime_seconds: None,
+        contact: None,
         now: None,
         scrub: Scrub::default(),
         watermark: None,

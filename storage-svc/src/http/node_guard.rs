@@ -8,7 +8,7 @@ use axum::{
 use http::{HeaderMap, HeaderValue};
 use triton_api::{
     NodeId, ProblemType,
-    rest::storage::{NODE_HEADER, PEER_HEADER, route},
+    rest::storage::{CONTACT_HEADER, NODE_HEADER, PEER_HEADER, route},
 };
 use triton_http::{ApiError, request::unread_body};
 
@@ -18,7 +18,9 @@ use crate::{node::Node, replication::contacts};
 pub(super) async fn guard(State(node): State<Node>, request: Request, next: Next) -> Response {
     // This node may have started while no other one answered. None of them may copy from it before this check.
     if let Some((peer, uptime_seconds)) = calling_peer(request.headers()) {
-        contacts::check_age(&node, peer, uptime_seconds).await;
+        let theirs =
+            request.headers().get(CONTACT_HEADER).and_then(|json| serde_json::from_slice(json.as_bytes()).ok());
+        contacts::check_age(&node, peer, uptime_seconds, theirs).await;
     }
     if request.uri().path() == route::NODE {
         return next.run(request).await;
@@ -37,7 +39,7 @@ pub(super) fn refusal(node: &Node, headers: &HeaderMap) -> Option<&'static str> 
     node.store.is_outdated().then_some("This node was away for too long, and may have deleted content.")
 }
 
-fn calling_peer(headers: &HeaderMap) -> Option<(NodeId, i64)> {
+pub(super) fn calling_peer(headers: &HeaderMap) -> Option<(NodeId, i64)> {
     let (id, uptime_seconds) = headers.get(PEER_HEADER)?.to_str().ok()?.split_once(' ')?;
     Some((id.parse().ok()?, uptime_seconds.parse().ok()?))
 }

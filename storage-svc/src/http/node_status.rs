@@ -1,13 +1,14 @@
 //! The state of the node and the layout that it knows.
 
 use axum::extract::State;
-use http::StatusCode;
+use http::{HeaderMap, StatusCode};
 use triton_api::rest::{
     layout::LayoutRecord,
     storage::{DiskState, NodeInfo, Watermark, route},
 };
 use triton_http::{ApiError, MigrationStep, request::extract::Json, server::health_routes::Readiness};
 
+use super::node_guard::calling_peer;
 use crate::{blocking, machine, node::Node};
 
 /// Get the node's identity, free space, content and disk state.
@@ -15,11 +16,12 @@ use crate::{blocking, machine, node::Node};
     get, path = route::NODE, tag = "node", operation_id = "getNode",
     responses((status = 200, description = "The state of the node.", body = NodeInfo))
 )]
-pub(super) async fn get_node(State(node): State<Node>) -> Result<Json<NodeInfo>, ApiError> {
+pub(super) async fn get_node(State(node): State<Node>, headers: HeaderMap) -> Result<Json<NodeInfo>, ApiError> {
     let (store, reconciling) = (node.store.clone(), node.presence.may_be_outdated());
     let chosen = node.machine.clone();
     let (info, machine) = blocking::run(move || (store.info(), chosen.unwrap_or_else(machine::detect))).await;
-    Ok(Json(NodeInfo { commit: node.commit.map(str::to_owned), machine: Some(machine), reconciling, ..info? }))
+    let contact = calling_peer(&headers).and_then(|(peer, _)| node.store.contact_with(peer));
+    Ok(Json(NodeInfo { commit: node.commit.map(str::to_owned), machine: Some(machine), reconciling, contact, ..info? }))
 }
 
 /// Get the layout that this node knows.

@@ -5,7 +5,10 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
-use triton_api::{NodeId, rest::layout::LayoutNode};
+use triton_api::{
+    NodeId,
+    rest::{layout::LayoutNode, storage::Contact},
+};
 use triton_client::{ClientError, NodeClient};
 use triton_http::background::BackgroundWork;
 
@@ -41,7 +44,7 @@ impl BackgroundWork for ContactKeeper {
     async fn work(&mut self, stop: &CancellationToken) {
         let node = &self.node;
         let mut peers = other_nodes(node);
-        peers.retain(|peer| self.asks_all || !node.store.has_met(peer.id));
+        peers.retain(|peer| self.asks_all || node.store.contact_with(peer.id).is_none());
         if !peers.is_empty() {
             stop.run_until_cancelled(join_all(peers.iter().map(|peer| meet(node, peer)))).await;
             save(node).await;
@@ -58,18 +61,17 @@ async fn meet(node: &Node, peer: &LayoutNode) {
     }
 }
 
-/// Checks the age of this node against the uptime of another one. `None` for a release before 0.6.0.
+/// Checks the age of this node against the uptime of another one. Returns that uptime if the contact may be renewed.
 pub(super) async fn ask_uptime(node: &Node, peer: NodeId, client: &NodeClient) -> Result<Option<i64>, ClientError> {
     let info = client.info().await?;
-    let uptime_seconds = info.uptime_seconds.filter(|_| info.id == peer);
-    if let Some(uptime_seconds) = uptime_seconds {
-        check_age(node, peer, uptime_seconds).await;
-    }
-    Ok(uptime_seconds)
+    let Some(uptime_seconds) = info.uptime_seconds.filter(|_| info.id == peer) else { return Ok(None) };
+    check_age(node, peer, uptime_seconds, info.contact).await;
+    // Otherwise, the same snapshot would pass when it is restored again.
+    Ok((!info.outdated).then_some(uptime_seconds))
 }
 
-pub(crate) async fn check_age(node: &Node, peer: NodeId, uptime_seconds: i64) {
-    if node.store.check_age(peer, uptime_seconds) {
+pub(crate) async fn check_age(node: &Node, peer: NodeId, uptime_seconds: i64, theirs: Option<Contact>) {
+    if node.store.check_age(peer, uptime_seconds, theirs) {
         save(node).await;
     }
 }

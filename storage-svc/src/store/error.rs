@@ -93,6 +93,9 @@ pub enum OpenError {
     /// The directory has files that do not belong to a storage node.
     #[error("{0} is neither empty nor the data directory of a storage node: choose an empty or a new directory")]
     Foreign(std::path::PathBuf),
+    /// The directory has no node that belongs to a cluster.
+    #[error("{0} is not the data directory of a storage node that has been in use")]
+    Unused(std::path::PathBuf),
     /// The file system cannot name a file without replacing another one.
     #[error(
         "the file system of {path} has neither hard links nor RENAME_NOREPLACE, so no video could be stored there: \

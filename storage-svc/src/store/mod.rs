@@ -43,6 +43,7 @@ pub(crate) use get::{BlobFile, OpenBlob};
 pub(crate) use index::{Entry, PartitionDir, Pass};
 pub(crate) use inventory::PAGE_ENTRIES_MAX;
 pub(crate) use known_layout::LearnError;
+pub use peer_uptimes::accept_old_content;
 pub(crate) use put::{COMMIT_FILES_MAX, IncomingBlob, SealedBlob, Stored, WriteConditions};
 pub(crate) use remove::tombstones::exceeds_ttl;
 pub(crate) use suspect::UnreadableCopy;
@@ -186,6 +187,7 @@ impl Store {
             reconciling: false,
             outdated: self.is_outdated(),
             uptime_seconds: Some(self.uptime_seconds()),
+            contact: None,
             now: Some(jiff::Timestamp::now()),
             scrub: self.with_scrub(|state| state.progress),
         })

@@ -24,7 +24,7 @@ const VERSION: u32 = 1;
 /// Data that is kept for a week is never removed earlier, whatever the wall clock says.
 const WEEK_UPTIME_SECONDS_MIN: i64 = TOMBSTONE_UPTIME_MIN.as_secs();
 /// A time further in the future comes from an uptime that was lost. A crash loses at most an hour.
-const LOST_UPTIME_SECONDS_MAX: i64 = 2 * 3600;
+pub(super) const LOST_UPTIME_SECONDS_MAX: i64 = 2 * 3600;
 
 #[derive(Debug, Serialize, Deserialize)]
 struct UptimeFile {

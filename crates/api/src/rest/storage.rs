@@ -59,6 +59,9 @@ pub const NODE_HEADER: &str = "triton-node";
 /// The request header of a node that calls another one: its id, a space, and its uptime in seconds.
 pub const PEER_HEADER: &str = "triton-peer";
 
+/// The request header with the calling node's last [`Contact`] with the called one, as JSON.
+pub const CONTACT_HEADER: &str = "triton-contact";
+
 /// The response header of a 404 for a deleted blob. No other node may serve the blob either.
 pub const TOMBSTONE_HEADER: &str = "triton-tombstone";
 
@@ -137,6 +140,17 @@ pub struct Scrub {
     pub bytes_per_second: u64,
 }
 
+/// A node's last contact with another one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Contact {
+    /// The uptime that the other node had.
+    pub uptime_seconds: i64,
+    /// The uptime that this node had.
+    pub own_uptime_seconds: i64,
+    /// The time by this node's clock.
+    pub at: Timestamp,
+}
+
 /// The state of a storage node.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct NodeInfo {
@@ -188,6 +202,9 @@ pub struct NodeInfo {
     /// The total time for which the node has run, in seconds. Absent for versions before 0.6.0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub uptime_seconds: Option<i64>,
+    /// The last contact with the node that asks. Absent for other callers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub contact: Option<Contact>,
     /// The time by the node's clock. Absent for versions before 0.6.0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub now: Option<Timestamp>,
@@ -394,6 +411,7 @@ mod tests {
             reconciling: false,
             outdated: false,
             uptime_seconds: None,
+            contact: None,
             now: None,
             scrub: Scrub::default(),
             watermark: None,

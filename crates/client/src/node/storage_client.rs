@@ -11,9 +11,9 @@ use triton_api::{
     rest::{
         layout::{LayoutNode, LayoutRecord},
         storage::{
-            BACKGROUND_HEADER, BLOCK_SUMS_HEADER, BlobReceipt, EPOCH_HEADER, HASH_HEADER, InventoryEntry, NODE_HEADER,
-            NodeInfo, Orphan, OrphanReport, OrphanRequest, PEER_HEADER, PartitionDigest, PullReport, PullRequest,
-            ReleaseReport, ReleaseRequest, Tombstone, TombstoneDigest, Watermark,
+            BACKGROUND_HEADER, BLOCK_SUMS_HEADER, BlobReceipt, CONTACT_HEADER, Contact, EPOCH_HEADER, HASH_HEADER,
+            InventoryEntry, NODE_HEADER, NodeInfo, Orphan, OrphanReport, OrphanRequest, PEER_HEADER, PartitionDigest,
+            PullReport, PullRequest, ReleaseReport, ReleaseRequest, Tombstone, TombstoneDigest, Watermark,
             batch::{BatchRead, ConfirmReport, ConfirmRequest},
             route,
         },
@@ -78,6 +78,13 @@ impl NodeClient {
     #[must_use]
     pub fn sent_by(self, peer: NodeId, uptime_seconds: i64) -> Self {
         self.with_header(PEER_HEADER, format!("{peer} {uptime_seconds}"))
+    }
+
+    /// Also reminds the called node of their last contact, which it may have lost with a snapshot.
+    #[must_use]
+    pub fn with_contact(self, contact: Option<Contact>) -> Self {
+        let Some(contact) = contact else { return self };
+        self.with_header(CONTACT_HEADER, serde_json::json!(contact).to_string())
     }
 
     fn with_header(mut self, name: &'static str, value: String) -> Self {

@@ -7,7 +7,7 @@ use triton_api::{
     BlobKey,
     rest::{cluster::NewNode, rebalance::ApplyRequest},
 };
-use triton_testkit::{StorageNode, eventually};
+use triton_testkit::{Program, StorageNode, eventually};
 
 use crate::test_cluster::{DEADLINE, WebService, quick_settings};
 
@@ -76,6 +76,36 @@ async fn snapshot_of_last_week_serves_nothing_even_if_it_starts_first() {
     nodes[0].restart().await;
     let refusal = nodes[0].client().get(&key, None).await.unwrap_err();
     assert!(refusal.to_string().contains("away for too long"), "{refusal}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn snapshot_without_contacts_serves_nothing_until_its_content_is_accepted() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut nodes, web, key) = cluster(&dir).await;
+    restore_snapshot(&mut nodes, &web, &key, 8).await;
+    let contacts = nodes[0].dir().join("peers.json");
+    fs::remove_file(&contacts).unwrap();
+    for node in nodes.iter_mut().rev() {
+        node.restart().await;
+    }
+    eventually(DEADLINE, || is_reported(&web, &nodes[0])).await;
+
+    // The others meet the outdated node after their starts. That must not let it pass a second time.
+    for node in &mut nodes[1..] {
+        node.process.kill();
+        node.restart().await;
+        eventually(DEADLINE, || async { !node.client().info().await.unwrap().reconciling }).await;
+    }
+    nodes[0].process.kill();
+    fs::remove_file(&contacts).unwrap();
+    nodes[0].restart().await;
+    eventually(DEADLINE, || async { nodes[0].client().info().await.unwrap().outdated }).await;
+
+    nodes[0].process.kill();
+    let accept = Program::ours("storage-svc", dir.path().join("log")).args(["--accept-old-content"]);
+    assert!(accept.arg(nodes[0].dir()).start().wait(DEADLINE).success());
+    nodes[0].restart().await;
+    eventually(DEADLINE, || async { nodes[0].client().head(&key).await.is_ok() }).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
