@@ -56,6 +56,16 @@ async fn changes_of_one_process_reach_the_others_in_order() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn refusal_by_a_full_etcd_is_reported_at_once() {
+    let args = vec!["--quota-backend-bytes=1048576".to_owned(), "--backend-batch-interval=10ms".to_owned()];
+    let etcd = Etcd::start_with(EtcdOptions { members: 1, args, ..EtcdOptions::default() }).await;
+    let process = Process::join(&etcd.url()).await;
+    while put(&*process.journal, "a", Expect::Anything, json!("x".repeat(50_000))).await.is_ok() {}
+    let obstacle = process.journal.obstacle();
+    assert!(obstacle.as_ref().is_some_and(|text| text.contains("NOSPACE")), "{obstacle:?}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn restart_continues_from_the_stored_revision() {
     let (etcd, one, other) = two_processes().await;
     put(&*one.journal, "a", Expect::Absent, json!(1)).await.unwrap();

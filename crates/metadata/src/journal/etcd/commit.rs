@@ -70,7 +70,10 @@ impl EtcdJournal {
             let response = match answer.await {
                 Ok(response) => response,
                 // etcd may have committed the change that filled it, so the receipt is dropped.
-                Err(error) if error.is_out_of_space() => return Err(EtcdError::Full.into()),
+                Err(error) if error.is_out_of_space() => {
+                    self.sync_status.record_space_alarm(true);
+                    return Err(EtcdError::Full.into());
+                }
                 Err(error) if error.is_transient() && Instant::now() + pause < deadline => {
                     is_repeated = true;
                     sleep(pause).await;
