@@ -20,9 +20,12 @@ use super::names::checked_visible_name;
 use crate::{
     Accounts,
     mail::{self, limits::Counted},
+    secrets,
 };
 
 const OPEN_MAX: u32 = 200;
+/// So one client cannot fill the list.
+const OPEN_PER_CLIENT_MAX: usize = 10;
 const KEPT_FOR: SignedDuration = SignedDuration::from_hours(30 * 24);
 /// A request that follows an open one within this time causes no notice. Otherwise, a flood would fill the administrators' mailboxes.
 const QUIET_FOR: SignedDuration = SignedDuration::from_hours(1);
@@ -34,17 +37,24 @@ struct RequestRecord {
     #[serde(flatten)]
     request: AccountRequest,
     expires_at: Timestamp,
+    /// A hash of the sender's network.
+    #[serde(default)]
+    client: String,
 }
 
 impl Accounts {
     /// The requests that wait for an administrator, the oldest first.
     pub async fn account_requests(&self) -> Result<Vec<AccountRequest>, StoreError> {
+        Ok(self.open_requests().await?.into_iter().map(|record| record.request).collect())
+    }
+
+    async fn open_requests(&self) -> Result<Vec<RequestRecord>, StoreError> {
         // Several web services can exceed the limit together.
         let stored = self.store().list::<RequestRecord>("account-request/", 2 * OPEN_MAX).await?;
-        let open = stored.into_iter().map(|(_, record)| record.value).filter(|record| record.expires_at > self.now());
-        let mut requests: Vec<AccountRequest> = open.map(|record| record.request).collect();
-        requests.sort_by_key(|request| request.created_at);
-        Ok(requests)
+        let mut open: Vec<RequestRecord> = stored.into_iter().map(|(_, record)| record.value).collect();
+        open.retain(|record| record.expires_at > self.now());
+        open.sort_by_key(|record| record.request.created_at);
+        Ok(open)
     }
 
     /// The request with this e-mail address, even an expired one.
@@ -59,15 +69,17 @@ impl Accounts {
             return Err(ApiError::new(ProblemType::Forbidden, "This site takes no requests for accounts."));
         }
         let now = self.now();
-        let record = RequestRecord { v: 1, request: checked(new, now)?, expires_at: now + KEPT_FOR };
+        let network = secrets::hash(&client.network().to_string());
+        let record = RequestRecord { v: 1, request: checked(new, now)?, expires_at: now + KEPT_FOR, client: network };
         self.mail_limits().count(Counted::AccountRequestsFrom(client.network()), now).await?;
         self.mail_limits().count(Counted::AllAccountRequests, now).await?;
-        let open = self.account_requests().await?;
-        if open.len() >= OPEN_MAX as usize {
+        let open = self.open_requests().await?;
+        let of_client = open.iter().filter(|other| other.client == record.client).count();
+        if open.len() >= OPEN_MAX as usize || of_client >= OPEN_PER_CLIENT_MAX {
             let detail = "Too many requests are waiting for an administrator. Try again in a few days.";
             return Err(ApiError::new(ProblemType::Conflict, detail));
         }
-        let is_announced = open.last().is_none_or(|latest| latest.created_at + QUIET_FOR <= now);
+        let is_announced = open.last().is_none_or(|latest| latest.request.created_at + QUIET_FOR <= now);
         let key = RecordKey::account_request(&record.request.email);
         decide(self.journal(), || async {
             let stored = self.store().get::<RequestRecord>(&key).await?;

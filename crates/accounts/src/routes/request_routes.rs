@@ -30,7 +30,7 @@ use crate::{Accounts, Identity, NotedChange, Unaudited, identity::group_authorit
     responses(
         (status = 202, description = "The request waits for an administrator."),
         (status = 403, description = "This site takes no requests."),
-        (status = 409, description = "200 requests are waiting."),
+        (status = 409, description = "10 requests from your address are waiting, or 200 in all."),
         (status = 422, description = "The name, the address or the message is not allowed."),
         (status = 429, description = "Within an hour, 5 requests have come from your address, or 50 in all."),
     )

@@ -86,3 +86,16 @@ async fn flood_stops_at_the_limits_of_a_client_of_an_hour_and_of_the_list() {
     assert_eq!(unread(&school.people.admin).await, ["200 visitors ask for an account"]);
     assert_eq!(count_records(&school, "outbox/").await, 0);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn patient_client_cannot_fill_the_list() {
+    let (school, _) = school_with(SETTING).await;
+    for number in 0..10 {
+        assert_eq!(ask(&school, 1, &format!("{number}@example.org")).await.0, 202);
+        school.web.pass_hours(1);
+    }
+    assert_eq!(ask(&school, 1, "more@example.org").await.0, 409);
+    assert_eq!(ask(&school, 2, "other@example.org").await.0, 202);
+    assert_eq!(school.people.admin.status(Method::DELETE, &first_path(&school).await).await, 204);
+    assert_eq!(ask(&school, 1, "more@example.org").await.0, 202);
+}
