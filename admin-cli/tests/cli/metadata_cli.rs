@@ -25,12 +25,12 @@ async fn exported_file_is_private_and_a_failed_export_keeps_it() {
     let file = path.to_str().unwrap();
     let whole = export();
     server.on_lines(EXPORT, &whole).on_lines(EXPORT, &whole[..whole.len() - 40]);
-    let exported = run(&server.url, &["--json", "metadata", "export", file]).await;
+    let exported = run(&server.url, &["--json", "metadata", "export", "--without-people", file]).await;
     assert_eq!((exported.code, exported.json()["records"].as_u64()), (0, Some(1)), "{}", exported.stderr);
     assert_eq!(fs::read_to_string(&path).unwrap(), whole);
     assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600, "others can read private titles");
 
-    let cut = run(&server.url, &["metadata", "export", file]).await;
+    let cut = run(&server.url, &["metadata", "export", "--without-people", file]).await;
     assert!(cut.code == 1 && cut.stderr.contains("it was cut"), "{}", cut.stderr);
     assert_eq!(fs::read_to_string(&path).unwrap(), whole);
     assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 1, "half a file was left");
@@ -40,7 +40,7 @@ async fn exported_file_is_private_and_a_failed_export_keeps_it() {
 async fn export_to_standard_output_writes_messages_to_standard_error() {
     let server = Server::start().await;
     server.on_lines(EXPORT, &export());
-    let exported = run(&server.url, &["metadata", "export", "-"]).await;
+    let exported = run(&server.url, &["metadata", "export", "--without-people", "-"]).await;
     assert_eq!((exported.code, exported.stdout), (0, export()));
     assert!(exported.stderr.contains("Exported 1 records"), "{}", exported.stderr);
 }
@@ -97,4 +97,16 @@ async fn export_of_people_asks_for_their_watch_positions() {
     server.on_lines(EXPORT, &export());
     assert_eq!(run(&server.url, &["metadata", "export", "--people", "-"]).await.code, 0);
     assert_eq!(server.seen()[0].line, format!("{EXPORT}?people=true&positions=true"));
+}
+
+#[tokio::test]
+async fn export_demands_a_choice_only_on_a_site_with_accounts() {
+    for (has_accounts, code) in [(false, 0), (true, 2)] {
+        let server = Server::start().await;
+        let session = serde_json::json!({"user": null, "open": !has_accounts, "needs_setup": !has_accounts});
+        server.on("GET /api/v1/session", 200, &session).on_lines(EXPORT, &export());
+        let exported = run(&server.url, &["metadata", "export", "-"]).await;
+        assert_eq!((exported.code, exported.stdout.is_empty()), (code, has_accounts), "{}", exported.stderr);
+        assert_eq!(exported.stderr.contains("--without-people"), has_accounts);
+    }
 }

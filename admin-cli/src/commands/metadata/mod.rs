@@ -17,9 +17,13 @@ pub(crate) enum MetadataCommand {
     Export {
         /// Target file, replaced when the export is complete; `-` for standard output
         file: PathBuf,
-        /// Also export people, with their watch positions and the hashes of their passwords
+        /// Also export people, with their comments, their watch positions and the hashes of their passwords
         #[arg(long)]
         people: bool,
+        /// Leave out people and their comments, so that videos lose their owners; a site with accounts needs this flag
+        /// or --people
+        #[arg(long, conflicts_with = "people")]
+        without_people: bool,
     },
     /// Import the metadata of another installation, whose storage nodes then join this one
     ///
@@ -40,7 +44,14 @@ pub(crate) enum MetadataCommand {
 
 pub(crate) async fn run(session: &Session, command: MetadataCommand) -> Result<(), Failure> {
     match command {
-        MetadataCommand::Export { file, people } => export_command::run(session, &file, people).await,
+        MetadataCommand::Export { file, people, without_people } => {
+            if !people && !without_people && !session.client.session().await?.needs_setup {
+                let advice = "This site has accounts. Add --people to export them with their comments and password hashes. \
+                              Or add --without-people: the comments then stay behind, and the videos lose their owners.";
+                return Err(Failure::Usage(advice.to_owned()));
+            }
+            export_command::run(session, &file, people).await
+        }
         MetadataCommand::Import { file, nodes, without_nodes } => {
             import_command::run(session, &file, &ImportQuery::new(&nodes, without_nodes)).await
         }
