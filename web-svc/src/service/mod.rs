@@ -41,7 +41,7 @@ use triton_http::{
 };
 use triton_metadata::{
     journal::Journal,
-    store::{Store, caption_index::CaptionIndex},
+    store::{Store, caption_index::CaptionIndex, eraser::Eraser},
 };
 use triton_ring::Ring;
 use uuid::Uuid;
@@ -182,6 +182,7 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
     let captions = app.captions.clone();
     rtmp.spawn(&tasks, &app, &config.proxies.trusted());
     spawn_tasks(&tasks, config, &app, cluster, metadata.resignation());
+    tasks.spawn(background::run(Eraser::new(metadata.store.clone(), captions.clone()), stop.clone()));
     if let Some(copies) = metadata.copies.clone() {
         tasks.spawn(background::run(copies, stop.clone()));
     }

@@ -19,6 +19,8 @@ use super::{BUSY_TIMEOUT, During as _, StoreError, migrator};
 const TIME_FORMAT: &str = "%Y-%m-%dT%H-%M-%SZ";
 /// The age of the newest copy at which the next one is due.
 const DAY: SignedDuration = SignedDuration::from_hours(24);
+/// The age at which a copy from before an upgrade is deleted, because it has the data of removed people.
+const UPGRADE_KEPT_FOR: SignedDuration = SignedDuration::from_hours(30 * 24);
 /// Skips the indexes, so that the start takes less time.
 const QUICK_CHECK: &str = "PRAGMA quick_check(1)";
 /// The time between two checks if a copy is due.
@@ -106,6 +108,12 @@ impl CatalogCopies {
         let is_recent = |copy: &CatalogCopy| (SignedDuration::ZERO..DAY).contains(&now.duration_since(copy.taken_at));
         if !self.list()?.iter().any(is_recent) {
             self.copy(DAILY, now, None).await?;
+        }
+        // A week of newer copies must exist, so that a jump of the clock deletes nothing at once.
+        for copy in self.list()?.into_iter().skip(DAILY.copies_kept) {
+            if copy.occasion == UPGRADE && now.duration_since(copy.taken_at).abs() > UPGRADE_KEPT_FOR {
+                fs::remove_file(copy.path).map_err(|source| self.error(source))?;
+            }
         }
         Ok(())
     }
@@ -261,6 +269,22 @@ mod tests {
         assert_eq!(times, [9, 8, 7, 6, 5, 4, 3].map(|days| start + DAY * days));
         let newest = Store::open(&kept[0].path, Durability::Full).await.unwrap();
         assert_eq!(newest.get::<Value>(&RecordKey::worker("a")).await.unwrap().unwrap().value, 18);
+    }
+
+    #[tokio::test]
+    async fn copy_from_before_an_upgrade_expires_after_30_days_with_a_week_of_running() {
+        for days in [[1, 2, 3, 4, 5, 6, 7, 30, 31].as_slice(), &[365, 366, 367, 368, 369, 370, 371]] {
+            let dir = tempfile::tempdir().unwrap();
+            let catalog = dir.path().join("catalog.db");
+            Store::open(&catalog, Durability::Full).await.unwrap().close().await;
+            let copies = CatalogCopies::beside(&catalog, Clock::default());
+            let copy = copies.copy(UPGRADE, Timestamp::UNIX_EPOCH, None).await.unwrap();
+            for day in days {
+                assert!(copy.exists(), "before day {day}");
+                copies.copy_if_due(Timestamp::UNIX_EPOCH + DAY * *day).await.unwrap();
+            }
+            assert!(!copy.exists());
+        }
     }
 
     #[tokio::test]

@@ -6,6 +6,7 @@ mod comments;
 mod discovery;
 mod disk_fault;
 mod early_queries;
+pub mod eraser;
 mod job_queries;
 mod library;
 mod media_state;
@@ -29,7 +30,7 @@ mod write_transaction;
 use std::{path::Path, sync::Arc, time::Duration};
 
 use jiff::Timestamp;
-use serde::de::DeserializeOwned;
+use serde::de::{DeserializeOwned, IgnoredAny};
 use sqlx::{
     Connection as _, Row, SqlSafeStr as _, SqlitePool,
     migrate::{MigrateError, Migration, MigrationType, Migrator},
@@ -62,6 +63,7 @@ pub use upload_queries::UnfinishedUploads;
 pub use video_queries::{Followed, VideoListing, VideoPosition};
 pub use write_transaction::WriteTransaction;
 
+use triton_api::RecordKind;
 use triton_http::Clock;
 use triton_records::{ConfirmedTime, RecordKey, RunningTime};
 
@@ -269,6 +271,7 @@ impl Store {
             .journal_mode(SqliteJournalMode::Wal)
             .synchronous(synchronous)
             .busy_timeout(BUSY_TIMEOUT)
+            .pragma("secure_delete", "ON")
             .foreign_keys(true);
         let open = |source| StoreError::Open { path: path.display().to_string(), source };
         let mut writer = pool(1).connect_with(options.clone()).await.map_err(open)?;
@@ -322,6 +325,17 @@ impl Store {
     /// Receives every change from now on. A receiver that lags behind must read its data again.
     pub fn subscribe(&self) -> broadcast::Receiver<Changed> {
         self.feed.changes.subscribe()
+    }
+
+    /// Waits until a record of one of these kinds may have been deleted.
+    pub async fn wait_for_deletion(&self, changes: &mut broadcast::Receiver<Changed>, kinds: &[RecordKind]) {
+        while let Ok(Changed { keys, .. }) = changes.recv().await {
+            for key in keys.iter().filter(|key| kinds.contains(&key.kind())) {
+                if matches!(self.get::<IgnoredAny>(key).await, Ok(None)) {
+                    return;
+                }
+            }
+        }
     }
 
     /// Follows the revision of the last change applied here.

@@ -88,7 +88,7 @@ fn options(path: &Path) -> SqliteConnectOptions {
 
 async fn open_writer(path: &Path) -> Result<SqlitePool, StoreError> {
     let open = |source| StoreError::Open { path: path.display().to_string(), source };
-    pool(1).connect_with(options(path).create_if_missing(true)).await.map_err(open)
+    pool(1).connect_with(options(path).create_if_missing(true).pragma("secure_delete", "ON")).await.map_err(open)
 }
 
 async fn version(writer: &SqlitePool) -> Result<i64, StoreError> {

@@ -78,6 +78,11 @@ impl CaptionIndex {
         }
     }
 
+    /// The connection that changes the file, if this process has opened it.
+    pub(super) async fn writer(&self) -> Option<SqlitePool> {
+        self.0.connections.lock().await.as_ref().map(|connections| connections.writer.clone())
+    }
+
     /// Passes the result of a query on. If it failed because the file is damaged, deletes the file, so that the next
     /// use creates a new one. A new index would not help if the store is damaged.
     async fn checked<T>(&self, used: &Arc<Connections>, result: Result<T, StoreError>) -> Result<T, StoreError> {
