@@ -143,13 +143,16 @@ pub(crate) enum UserCommand {
         #[command(flatten)]
         target: Target,
     },
-    /// Remove a person, with their links and attendance. Their videos stay, unless you add --trash-videos
+    /// Remove a person, with their links, comments and attendance. Their videos stay, unless you add --trash-videos
     Remove {
         /// The name for signing in
         name: String,
         /// Take their name out of the list of changes
         #[arg(long)]
         erase_name: bool,
+        /// Also delete the replies of others to their comments, which may quote them
+        #[arg(long)]
+        erase_replies: bool,
         /// Put their videos, and those that their account handed in, into the trash
         #[arg(long)]
         trash_videos: bool,
@@ -270,8 +273,8 @@ pub(crate) async fn run(session: &Session, command: UserCommand) -> Result<(), F
             session.output.show(&session.client.hand_over(id, &handover).await?, render_belongings)
         }
         UserCommand::Export { name, target } => export(session, name.as_deref(), &target).await,
-        UserCommand::Remove { name, erase_name, trash_videos } => {
-            remove(session, &name, Removal { erase_name, trash_videos }).await
+        UserCommand::Remove { name, erase_name, erase_replies, trash_videos } => {
+            remove(session, &name, Removal { erase_name, erase_replies, trash_videos }).await
         }
     }
 }
@@ -330,12 +333,7 @@ async fn export(session: &Session, name: Option<&str>, target: &Target) -> Resul
 
 async fn remove(session: &Session, name: &str, removal: Removal) -> Result<(), Failure> {
     let id = find(session, name).await?.id;
-    // Older services know only the plain deletion.
-    if removal == Removal::default() {
-        session.client.delete_user(id).await?;
-    } else {
-        session.client.remove_user(id, removal).await?;
-    }
+    session.client.remove_user(id, removal).await?;
     session.output.note(&format!("Removed {name}."));
     Ok(())
 }

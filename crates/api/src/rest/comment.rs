@@ -29,12 +29,12 @@ pub const MOMENT_MS_MAX: u64 = 1000 * 60 * 60 * 1000;
 pub struct Comment {
     /// The id.
     pub id: CommentId,
-    /// Plain text.
+    /// Plain text. Empty if the comment was removed with its author, and only its replies are left.
     pub text: String,
     /// The display name of the author. Visitors get the name of the author's channel instead, if there is one. They never
     /// get a user name or an e-mail address, so the name may be empty.
     pub author: String,
-    /// True for feedback whose author was removed. `author` is then "removed person".
+    /// True if the author was removed. `author` is then "removed person".
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub author_removed: bool,
     /// True if the caller has written it.

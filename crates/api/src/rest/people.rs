@@ -316,6 +316,10 @@ pub struct Removal {
     /// Take the name of the person out of the list of changes.
     #[serde(default)]
     pub erase_name: bool,
+    /// Also delete the replies of others to their comments, which may quote them. Otherwise these stay under an empty
+    /// comment.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub erase_replies: bool,
     /// Put their videos, and those that their account has handed in, into the trash. Videos that others have handed in
     /// to them stay.
     #[serde(default)]

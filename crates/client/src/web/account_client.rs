@@ -195,11 +195,6 @@ impl WebClient {
         self.caller.json(&url, self.caller.request(Method::PATCH, &url).timeout(BULK_TIMEOUT).json(handover)).await
     }
 
-    /// Deletes a person.
-    pub async fn delete_user(&self, id: UserId) -> Result<(), ClientError> {
-        self.send_delete(&route::USER.replace("{id}", &id.to_string())).await
-    }
-
     /// Deletes a person after these steps.
     pub async fn remove_user(&self, id: UserId, removal: people::Removal) -> Result<(), ClientError> {
         let url = format!("{}{}", self.origin, people::route::REMOVAL.replace("{id}", &id.to_string()));

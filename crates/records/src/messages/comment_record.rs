@@ -43,6 +43,7 @@ pub struct CommentRecord {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reply_to: Option<CommentId>,
     pub author: UserId,
+    /// Empty after the removal of the author. The record then stays for the replies to it.
     pub text: String,
     pub created_at: Timestamp,
     /// The moment in the time of the original, so that it follows all cuts.
@@ -114,7 +115,7 @@ impl CommentRecord {
 
     /// Returns true if it waits for the answer of a manager.
     pub fn is_open_question(&self) -> bool {
-        self.reply_to.is_none() && !self.by_manager && !self.answered
+        self.reply_to.is_none() && !self.by_manager && !self.answered && !self.text.is_empty()
     }
 
     /// Lets it name a moment of the present file.

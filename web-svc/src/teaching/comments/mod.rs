@@ -42,6 +42,7 @@ pub(crate) async fn readable_text(
         return Ok(None);
     }
     let record = find_readable(app, caller, video, comment).await?.map(|found| found.comment.value);
+    let record = record.filter(|record| !record.text.is_empty());
     Ok(record.filter(|record| collection.is_none() || collection == record.collection_id).map(|record| record.text))
 }
 

@@ -5,16 +5,15 @@
 
 use std::time::Duration;
 
-use serde::de::IgnoredAny;
 use tokio::{sync::broadcast::Receiver, time::timeout};
 use tokio_util::sync::CancellationToken;
-use triton_api::{CollectionId, RecordKind};
+use triton_api::{CollectionId, RecordKind, UserId};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
-    journal::{CHANGE_OPS_MAX, Change, Expect},
+    journal::{CHANGE_OPS_MAX, Change, Expect, decide},
     store::Changed,
 };
-use triton_records::RecordKey;
+use triton_records::{CommentRecord, RecordKey};
 
 use crate::teaching::Teaching;
 
@@ -35,7 +34,8 @@ impl BackgroundWork for CommentSweep {
 
     async fn wait(&mut self) {
         if !self.has_work {
-            timeout(INTERVAL_MAX, self.deletion()).await.ok();
+            let owners = [RecordKind::Video, RecordKind::Collection, RecordKind::User];
+            timeout(INTERVAL_MAX, self.app.store.wait_for_deletion(&mut self.changes, &owners)).await.ok();
         }
         self.app.clock().sleep(PAUSE).await;
         // The round covers the changes so far.
@@ -54,18 +54,6 @@ impl BackgroundWork for CommentSweep {
 impl CommentSweep {
     pub(crate) fn new(app: Teaching) -> Self {
         Self { changes: app.store.subscribe(), app, has_work: true }
-    }
-
-    /// Waits until a video, a collection or a person may have been deleted.
-    async fn deletion(&mut self) {
-        while let Ok(Changed { keys, .. }) = self.changes.recv().await {
-            for key in keys.iter() {
-                let owns_comments = matches!(key.kind(), RecordKind::Video | RecordKind::Collection | RecordKind::User);
-                if owns_comments && matches!(self.app.store.get::<IgnoredAny>(key).await, Ok(None)) {
-                    return;
-                }
-            }
-        }
     }
 }
 
@@ -95,6 +83,24 @@ pub(crate) async fn forget(app: &Teaching, collection: CollectionId) -> Result<(
         let mut keys = app.store.discussion_records(discussion).await?;
         keys.retain(|key| *key != discussion.closing_key());
         delete(app, &keys).await?;
+    }
+    Ok(())
+}
+
+/// Empties the comments of a leaving person that have replies, so that these stay. With `erase`, deletes the replies instead.
+pub(crate) async fn settle_replies_to(app: &Teaching, person: UserId, erase: bool) -> Result<(), ApiError> {
+    let (mut threads, replies): (Vec<_>, Vec<_>) = app.store.replies_going_with(person).await?.into_iter().unzip();
+    if erase {
+        return delete(app, &replies).await;
+    }
+    threads.dedup();
+    for key in threads {
+        decide(&*app.journal, || async {
+            let Some(first) = app.store.get::<CommentRecord>(&key).await? else { return Ok(((), None)) };
+            let emptied = CommentRecord { text: String::new(), edited: false, ..first.value };
+            Ok::<_, ApiError>(((), Some(Change::new().put(key.clone(), Expect::At(first.revision), &emptied)?)))
+        })
+        .await?;
     }
     Ok(())
 }

@@ -113,7 +113,7 @@ async fn view(app: &Teaching, report: ReportRecord) -> Result<ContentReport, Api
         video_title: video.filter(|video| video.deleted_at.is_none()).map(|video| video.title),
         comment_id: report.comment_id,
         comment_author: name_of(app, comment.as_ref().map(|comment| comment.author)).await?,
-        comment_text: comment.map(|comment| comment.text),
+        comment_text: comment.map(|comment| comment.text).filter(|text| !text.is_empty()),
         reporter: name_of(app, Some(report.reporter)).await?,
         message: report.message,
         created_at: report.created_at,

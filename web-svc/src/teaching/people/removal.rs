@@ -18,7 +18,7 @@ use crate::{
         uploads::tus::{self, TusError},
     },
     library::{access::Permit, videos::lifecycle::deletion},
-    teaching::Teaching,
+    teaching::{Teaching, comments::sweep},
 };
 
 pub(crate) async fn remove(app: &Teaching, caller: &Identity, id: UserId, removal: Removal) -> Result<(), ApiError> {
@@ -50,6 +50,7 @@ pub(super) async fn disable_and_delete(
             app.accounts.note(caller, vec![noted]).await;
         }
     }
+    sweep::settle_replies_to(app, id, removal.erase_replies).await?;
     app.accounts.finish_removal(caller, &user, removal.erase_name).await
 }
 

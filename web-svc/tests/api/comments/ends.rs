@@ -1,5 +1,7 @@
 //! Comments end with their author, their collection and their video.
 
+use std::fs;
+
 use jiff::{SignedDuration, tz::TimeZone};
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -14,7 +16,10 @@ use crate::{
         accounts::many_people::user_id,
         collections::{School, collection, loans, unzip},
     },
-    support::{callers::Caller, test_app::TestApp},
+    support::{
+        callers::{Caller, PASSWORD},
+        test_app::TestApp,
+    },
 };
 
 async fn records(web: &TestApp) -> usize {
@@ -59,8 +64,8 @@ async fn comments_end_with_their_author_their_collection_and_their_video() {
         [&json!("question"), &json!("Mitosis"), &json!(null)]
     );
     assert_eq!(people.admin.status(Method::DELETE, &person).await, 204);
-    assert_eq!(read(editor, &video, "").await, ["home"]);
-    assert_swept_to(web, 4).await;
+    assert_eq!(read(editor, &video, "").await, ["home", "", "answer"]);
+    assert_swept_to(web, 6).await;
 
     let day = TimeZone::UTC.to_datetime(web.now() + SignedDuration::from_hours(48)).date();
     owner.send(Method::PATCH, &collection(course, ""), json!({"delete_on": day}), 200).await;
@@ -75,6 +80,51 @@ async fn comments_end_with_their_author_their_collection_and_their_video() {
     assert_eq!(owner.status(Method::DELETE, &format!("{video}?now=true")).await, 204);
     // A deletion also starts the sweep by itself.
     fast_forward(&[web], eventually(SETTLE_DEADLINE, async || records(web).await == 0)).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn emptied_comment_is_no_question_and_ends_with_its_last_reply() {
+    let (School { web, people, editor, pupil, .. }, video) = &lesson().await;
+    let question = write(pupil, video, json!({"text": "question"}), 201).await;
+    let answer = write(editor, video, json!({"text": "answer", "reply_to": question}), 201).await;
+    write(pupil, video, json!({"text": "but why?", "reply_to": question}), 201).await;
+    let alone = write(pupil, video, json!({"text": "alone"}), 201).await;
+    write(pupil, video, json!({"text": "still alone", "reply_to": alone}), 201).await;
+    let person = format!("/api/v1/users/{}", user_id(&people.admin, "pupil").await);
+    assert_eq!(people.admin.status(Method::DELETE, &person).await, 204);
+    assert_eq!(records(web).await, 2);
+    assert_eq!(read(editor, video, "").await, ["", "answer"]);
+    assert!(questions(editor).await.is_empty() && notices(&people.owner).await.is_empty());
+
+    assert_eq!(editor.status(Method::DELETE, &format!("{video}/comments/{answer}")).await, 204);
+    assert!(read(editor, video, "").await.is_empty());
+    assert_swept_to(web, 0).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn erased_name_and_replies_are_in_no_file_of_the_database() {
+    let (School { web, people, editor, pupil, .. }, video) = &lesson().await;
+    let new = json!({"name": "zebulon", "display_name": "Zebulon 龘", "role": "viewer", "password": PASSWORD});
+    let person = people.admin.send(Method::POST, "/api/v1/users", new, 201).await;
+    let question = write(pupil, video, json!({"text": "I have measles"}), 201).await;
+    write(editor, video, json!({"text": "Stay at home with measles", "reply_to": question}), 201).await;
+    // The full-text index of people has single characters.
+    let words = ["ebulon", "龘", "measles"];
+    let readable = || {
+        let files = fs::read_dir(web.data_dir()).unwrap().map(|file| file.unwrap().path());
+        let databases = files.filter(|path| path.file_name().unwrap().to_string_lossy().contains(".db"));
+        let content: Vec<u8> = databases.flat_map(|path| fs::read(path).unwrap()).collect();
+        let content = String::from_utf8_lossy(&content);
+        words.into_iter().filter(|word| content.contains(word)).collect::<Vec<_>>()
+    };
+    assert_eq!(readable(), words);
+
+    for id in [person["id"].as_str().unwrap().to_owned(), user_id(&people.admin, "pupil").await] {
+        let removal = json!({"erase_name": true, "erase_replies": true});
+        people.admin.send(Method::POST, &format!("/api/v1/users/{id}/removal"), removal, 204).await;
+    }
+    assert_eq!(records(web).await, 0);
+    eventually(SETTLE_DEADLINE, async || readable().is_empty()).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

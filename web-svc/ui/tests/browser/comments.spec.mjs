@@ -92,3 +92,13 @@ test('the other class has an empty discussion of its own', async ({ lesson: { vi
   await expect(commentsOf(ben).getByRole('listitem')).toHaveCount(0);
   await expect(ben.page.locator('.comment-marks button')).toHaveCount(0);
 });
+
+test('an answer stays under the deleted question of a removed pupil', async ({ lesson: { video, teacher }, openSession }) => {
+  await allowComments(teacher, video);
+  const pupil = await openSession({ as: ADA });
+  const question = await pupil.send('POST', `/videos/${video}/comments`, { text: 'Why two cells?' });
+  await teacher.send('POST', `/videos/${video}/comments`, { text: 'Each gets one copy.', reply_to: question.id });
+  await teacher.send('DELETE', `/users/${(await pupil.send('GET', '/session')).user.id}`);
+  await teacher.visit(`/v/${video}`);
+  await expect(commentsOf(teacher).getByRole('listitem')).toContainText(/Removed person.*deleted with its author’s account.*one copy/s);
+});

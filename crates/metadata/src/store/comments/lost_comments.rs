@@ -51,6 +51,18 @@ impl Store {
         Ok(rows.during("listing a person's comments")?.iter().map(|row| RecordKey::from_stored(row.get(0))).collect())
     }
 
+    /// The keys of each of these comments and of a reply to it, sorted by the comment.
+    pub async fn replies_going_with(&self, author: UserId) -> Result<Vec<(RecordKey, RecordKey)>, StoreError> {
+        let query = sqlx::query(AssertSqlSafe(format!(
+            "SELECT 'comment/' || c.id, 'comment/' || r.id
+             FROM comments c CROSS JOIN comments r ON r.discussion = c.discussion AND r.thread = c.id
+             WHERE c.author = ? AND NOT {OUTLIVES_AUTHOR} ORDER BY c.id",
+        )));
+        let rows =
+            query.bind(author.to_string()).fetch_all(&self.readers).await.during("listing replies to a person")?;
+        Ok(rows.iter().map(|row| (RecordKey::from_stored(row.get(0)), RecordKey::from_stored(row.get(1)))).collect())
+    }
+
     /// The keys of comments that have ended with their author, their collection or their thread, at most `limit`.
     pub async fn lost_comments(&self, limit: u32) -> Result<Vec<RecordKey>, StoreError> {
         let query = sqlx::query(AssertSqlSafe(format!(

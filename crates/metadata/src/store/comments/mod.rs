@@ -9,14 +9,17 @@ use triton_records::{CommentRecord, DiscussionId, RecordKey};
 
 use super::{During, StoreError};
 
-/// The condition for a row of `comments c` that stays when its author is removed. It holds for feedback: a manager has written
-/// it in a private thread with the sender of a hand-in. The sender need not have an account.
-const OUTLIVES_AUTHOR: &str = "EXISTS (
+/// The condition for a row of `comments c` that stays when its author is removed. It holds for an emptied comment with replies,
+/// and for feedback: a manager has written it in a private thread with the sender of a hand-in, who need not have an account.
+const OUTLIVES_AUTHOR: &str = "(EXISTS (
+    SELECT 1 FROM comments reply CROSS JOIN records own ON own.key = 'comment/' || c.id
+    WHERE reply.discussion = c.discussion AND reply.thread = c.id AND own.value ->> 'text' = ''
+) OR EXISTS (
     SELECT 1 FROM comments head CROSS JOIN records own ON own.key = 'comment/' || c.id
     CROSS JOIN records video ON video.key = 'video/' || (own.value ->> 'video_id')
     WHERE head.id = coalesce(c.thread, c.id) AND head.is_private AND own.value ->> 'by_manager'
       AND video.value ->> 'hand_in' IS NOT NULL AND c.author IS NOT video.value ->> '$.hand_in.sender'
-      AND (head.sender IS video.value ->> '$.hand_in.sender' OR head.author = video.value ->> '$.hand_in.sender'))";
+      AND (head.sender IS video.value ->> '$.hand_in.sender' OR head.author = video.value ->> '$.hand_in.sender')))";
 
 /// Lists a comment, or closes a discussion. A comment that this version cannot read is not listed.
 pub(super) async fn put(connection: &mut SqliteConnection, key: &RecordKey, json: &str) -> Result<(), StoreError> {

@@ -35,7 +35,7 @@ pub struct ThreadReader<'a> {
     pub watches: bool,
 }
 
-/// A comment whose author still has an account, or feedback.
+/// A comment whose author still has an account, feedback, or an emptied comment with replies.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ListedComment {
     pub id: CommentId,

@@ -116,7 +116,7 @@ pub(super) async fn remove(
 /// Delete a person.
 ///
 /// Their sessions, API tokens and share links end, and their watch history is deleted. Their videos stay and belong to the
-/// administrators.
+/// administrators. Their comments are deleted, and the replies of others stay.
 #[utoipa::path(
     delete, path = account::route::USER, tag = "accounts", operation_id = "deleteUser",
     params(("id" = UserId, Path, description = "The id of the person.")),

@@ -60,11 +60,8 @@ export function changeUser(id: string, changes: UserPatch): Promise<User> {
   return bodyOf(api.PATCH('/api/v1/users/{id}', { params: { path: { id } }, body: changes }));
 }
 
-export async function removeUser(id: string, body: Required<Schemas['Removal']>): Promise<void> {
-  const params = { path: { id } };
-  // During an upgrade, an older web service may answer, which knows only the plain deletion.
-  if (body.erase_name || body.trash_videos) await api.POST('/api/v1/users/{id}/removal', { params, body, fetch: patiently });
-  else await api.DELETE('/api/v1/users/{id}', { params });
+export async function removeUser(id: string, body: Schemas['Removal']): Promise<void> {
+  await api.POST('/api/v1/users/{id}/removal', { params: { path: { id } }, body, fetch: patiently });
 }
 
 /** The address of the ZIP file with a person's data. */

@@ -39,13 +39,14 @@
   const manages = $derived(open.page?.discussion.can_manage ?? false);
   const author = $derived(authorOf(comment));
   const isFirst = $derived(!comment.reply_to);
+  const isRemoved = $derived(comment.text === '');
   const parts = $derived(splitDescription(comment.text, duration_ms));
   const entries = $derived.by(() => {
     const { is_own, by_manager, pinned, answered } = comment;
     const all: MenuEntry[] = [];
     if (is_own && open.mayWrite) all.push({ label: m.comments_edit(), icon: Pencil, onSelect: edit });
     if (manages && isFirst) all.push({ label: pinned ? m.comments_unpin() : m.comments_pin(), icon: Pin, onSelect: togglePin });
-    if (manages && isFirst && !by_manager) {
+    if (manages && isFirst && !by_manager && !isRemoved) {
       all.push({
         label: answered ? m.comments_mark_open() : m.comments_mark_answered(),
         icon: Check,
@@ -53,7 +54,7 @@
       });
     }
     if (is_own || manages) all.push({ label: m.comments_delete(), icon: Trash2, danger: true, onSelect: () => (isAsking = true) });
-    else if (site.current.allow_reports && session.hasAccount)
+    else if (site.current.allow_reports && session.hasAccount && !isRemoved)
       all.push({ label: m.moderation_report(), icon: Flag, onSelect: () => (isReporting = true) });
     return all;
   });
@@ -147,6 +148,8 @@
         onSend={save}
         onCancel={() => (isEditing = false)}
       />
+    {:else if isRemoved}
+      <p class="muted">{m.comments_removed()}</p>
     {:else}
       <!-- Line breaks in the markup would appear in the text. -->
       <p dir="auto">

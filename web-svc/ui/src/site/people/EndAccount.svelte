@@ -24,6 +24,7 @@
   let heirName = $state('');
   let keepsLinks = $state(false);
   let erasesName = $state(false);
+  let erasesReplies = $state(false);
   let wantsTrash = $state(false);
 
   // During an upgrade, an older web service may answer, which knows no streams.
@@ -34,6 +35,7 @@
   const uploaded = $derived(heir ? 0 : (belongings?.uploaded ?? 0));
   const handedIn = $derived(belongings?.handed_in ?? 0);
   const trashes = $derived(wantsTrash && uploaded + handedIn > 0);
+  const removal = $derived({ erase_name: erasesName, erase_replies: erasesReplies || undefined, trash_videos: trashes });
   const links = $derived(
     (belongings?.links ?? []).map((link) => ({ ...link, keeper: link.keeper ?? (link.is_own ? heir?.display_name : null) })),
   );
@@ -104,6 +106,7 @@
 {#if removes && belongings}
   <div>
     <label class="check-row"><input class="check" type="checkbox" bind:checked={erasesName} />{m.people_erase_name()}</label>
+    <label class="check-row"><input class="check" type="checkbox" bind:checked={erasesReplies} />{m.people_erase_replies()}</label>
     {#if uploaded + handedIn > 0}
       <label class="check-row">
         <input class="check" type="checkbox" bind:checked={wantsTrash} />{m.people_trash_videos({ uploaded, handedIn })}
@@ -125,7 +128,7 @@
       class="button danger"
       type="button"
       disabled={attempt.busy || !belongings}
-      onclick={() => void end(() => removeUser(person.id, { erase_name: erasesName, trash_videos: trashes }))}
+      onclick={() => void end(() => removeUser(person.id, removal))}
     >
       {m.people_remove()}
     </button>

@@ -25,6 +25,7 @@
   let heir = $state(proposal.heir ?? '');
   let includesCreators = $state(false);
   let erasesNames = $state(false);
+  let erasesReplies = $state(false);
   let trashes = $state(false);
 
   const courseIds = courses.map(({ id }) => id);
@@ -52,7 +53,7 @@
       leavers,
       includes_creators: includesCreators,
       heir,
-      removal: { erase_name: erasesNames, trash_videos: trashes },
+      removal: { erase_name: erasesNames, erase_replies: erasesReplies || undefined, trash_videos: trashes },
     });
   }
 </script>
@@ -113,6 +114,7 @@
           <label class="check-row"><input class="check" type="checkbox" bind:checked={includesCreators} />{m.year_creators()}</label>
           {#if leavers === 'remove'}
             <label class="check-row"><input class="check" type="checkbox" bind:checked={erasesNames} />{m.year_erase_names()}</label>
+            <label class="check-row"><input class="check" type="checkbox" bind:checked={erasesReplies} />{m.people_erase_replies()}</label>
             <label class="check-row"><input class="check" type="checkbox" bind:checked={trashes} />{m.year_trash()}</label>
           {/if}
         </div>
