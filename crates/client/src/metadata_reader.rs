@@ -203,6 +203,7 @@ mod tests {
             rest: triton_api::UnknownFields::new(),
         };
         MetadataHeader {
+            history: None,
             format: FORMAT.to_owned(),
             v: VERSION,
             revision: 7,

@@ -125,4 +125,5 @@ trust-title = Dieser Website vertrauen
 
 closed-title = Diese Website ist vorübergehend geschlossen
 closed-text = Ihre Daten wurden aus einer früheren Kopie wiederhergestellt. Sie öffnet, sobald die Administration geprüft hat, wer was sehen darf. Bitte versuche es später noch einmal.
+closed-waiting = Sie wartet auf ihren Speicher. Bitte versuche es später noch einmal.
 closed-sign-in = Für die Administration anmelden

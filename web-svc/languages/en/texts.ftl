@@ -134,4 +134,5 @@ trust-title = Trust this site
 
 closed-title = This site is closed for now
 closed-text = Its data was restored from an earlier copy. It opens when an administrator has checked who may watch what. Please try again later.
+closed-waiting = It is waiting for its storage. Please try again later.
 closed-sign-in = Sign in as an administrator

@@ -125,4 +125,5 @@ trust-title = Confiar en este sitio
 
 closed-title = Este sitio está cerrado por ahora
 closed-text = Sus datos se restauraron desde una copia anterior. Abrirá cuando un administrador haya comprobado quién puede ver qué. Vuelve a intentarlo más tarde.
+closed-waiting = Está esperando a su almacenamiento. Vuelve a intentarlo más tarde.
 closed-sign-in = Iniciar sesión como administrador

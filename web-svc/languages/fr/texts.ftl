@@ -125,4 +125,5 @@ trust-title = Faire confiance à ce site
 
 closed-title = Ce site est fermé pour le moment
 closed-text = Ses données ont été restaurées à partir d’une copie antérieure. Il rouvrira quand un administrateur aura vérifié qui peut regarder quoi. Réessayez plus tard.
+closed-waiting = Il attend son stockage. Réessayez plus tard.
 closed-sign-in = Se connecter en tant qu’administrateur

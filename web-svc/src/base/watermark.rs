@@ -5,7 +5,7 @@
 
 use std::sync::{
     Arc, LazyLock,
-    atomic::{AtomicU64, Ordering},
+    atomic::{AtomicBool, AtomicU64, Ordering},
 };
 
 use jiff::Timestamp;
@@ -20,6 +20,8 @@ use triton_metadata::{
 use triton_records::RecordKey;
 use uuid::Uuid;
 
+const CLOSED_RETRY_SECONDS: u32 = 60;
+
 pub(crate) static KEY: LazyLock<RecordKey> = LazyLock::new(|| RecordKey::from_stored(RecordKey::WATERMARK.to_owned()));
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -29,9 +31,9 @@ pub(crate) struct WatermarkRecord {
     /// Set while the site is closed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) gap: Option<Gap>,
-    /// The last change of the installation that had the storage before. An older export of it has a gap.
+    /// The last watermark of the installation that had the storage before. An older export of it has a gap.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) predecessor_changed_at: Option<Timestamp>,
+    pub(crate) predecessor: Option<Watermark>,
     /// Fields of newer versions.
     #[serde(flatten)]
     rest: UnknownFields,
@@ -56,31 +58,46 @@ pub(crate) enum Standing {
     Closed(Gap),
     /// Even the accounts may be outdated, so only the operator gets in.
     Behind,
+    /// The storage has not answered since the start, so the metadata may be behind. Administrators can look at the health.
+    Unchecked,
 }
 
 /// Tells the standing of the site. It remembers the highest serial, because etcd can be restored under a running process.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Gate(Arc<AtomicU64>);
+pub(crate) struct Gate {
+    highest_serial: Arc<AtomicU64>,
+    is_checked: Arc<AtomicBool>,
+}
 
 impl Gate {
     pub(crate) async fn standing(&self, store: &Store) -> Result<Standing, StoreError> {
-        let highest = self.highest_serial();
-        Ok(self.judge(highest, read(store).await?))
+        let (is_checked, highest) = (self.is_checked(), self.highest_serial());
+        let standing = self.judge(highest, read(store).await?);
+        Ok(if is_checked || standing == Standing::Behind { standing } else { Standing::Unchecked })
     }
 
     /// Returns false instead of waiting for the database.
     pub(crate) fn is_known_open(&self, store: &Store) -> bool {
-        let highest = self.highest_serial();
-        store.get_cached(&KEY).is_some_and(|record| self.judge(highest, record) == Standing::Open)
+        let (is_checked, highest) = (self.is_checked(), self.highest_serial());
+        is_checked && store.get_cached(&KEY).is_some_and(|record| self.judge(highest, record) == Standing::Open)
     }
 
     pub(crate) fn highest_serial(&self) -> u64 {
-        self.0.load(Ordering::Relaxed)
+        self.highest_serial.load(Ordering::Relaxed)
     }
 
     /// The site counts as behind until its record has this serial.
     pub(crate) fn expect(&self, serial: u64) {
-        self.0.fetch_max(serial, Ordering::Relaxed);
+        self.highest_serial.fetch_max(serial, Ordering::Relaxed);
+    }
+
+    /// Returns true if the metadata has been compared with the storage since the start.
+    pub(crate) fn is_checked(&self) -> bool {
+        self.is_checked.load(Ordering::Acquire)
+    }
+
+    pub(crate) fn set_checked(&self) {
+        self.is_checked.store(true, Ordering::Release);
     }
 
     /// `highest` is from before the record was read, because another request may have seen a later record since.
@@ -110,9 +127,19 @@ impl WatermarkRecord {
     }
 }
 
-pub(crate) fn site_closed() -> ApiError {
-    let detail = "This site is closed after a restore. An administrator has to sign in with a password, and open it.";
-    ApiError::new(ProblemType::Unavailable, detail).with_code(ProblemCode::SiteClosed)
+impl Standing {
+    /// The error for those who do not get in.
+    pub(crate) fn refusal(self) -> ApiError {
+        let unavailable = |detail| ApiError::new(ProblemType::Unavailable, detail);
+        match self {
+            Self::Closed(_) => {
+                let detail = "This site is closed after a restore. An administrator has to sign in with a password, and open it.";
+                unavailable(detail).with_code(ProblemCode::SiteClosed).with_retry_after_seconds(CLOSED_RETRY_SECONDS)
+            }
+            Self::Unchecked => unavailable("The storage does not answer yet. Try again in a while."),
+            Self::Behind | Self::Open => unavailable("This server is catching up. Try again in a moment."),
+        }
+    }
 }
 
 pub(crate) async fn read(store: &Store) -> Result<Option<Stored<WatermarkRecord>>, StoreError> {
@@ -154,7 +181,7 @@ pub(crate) async fn next(
         v: 1,
         watermark,
         gap: former.and_then(|former| former.gap),
-        predecessor_changed_at: former.and_then(|former| former.predecessor_changed_at),
+        predecessor: former.and_then(|former| former.predecessor),
         rest: former.map_or_default(|former| former.rest.clone()),
     })
 }

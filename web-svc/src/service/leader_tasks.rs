@@ -1,8 +1,9 @@
 //! Runs the leader's tasks: starts them when a term begins, and stops them when it ends.
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
-use tokio::sync::watch;
+use tokio::{sync::watch, time::sleep};
+use tokio_util::sync::CancellationToken;
 use triton_accounts::ExpiredRecords;
 use triton_cluster::Cluster;
 use triton_http::background::run_counted;
@@ -10,6 +11,7 @@ use triton_metadata::journal::Term;
 
 use super::state;
 use crate::{
+    base::watermark::Standing,
     ingest::{
         Ingest,
         jobs::reaper::Reaper,
@@ -27,6 +29,8 @@ use crate::{
     },
     teaching::{Teaching, comments::sweep::CommentSweep, lti::members::MemberRounds, statistics::Sweeper},
 };
+
+const GATE_PAUSE: Duration = Duration::from_millis(250);
 
 /// Leads whenever this process is elected, until `app.shutdown`.
 pub(crate) async fn run(app: Operations, cluster: Cluster) {
@@ -58,7 +62,6 @@ async fn serve_term(app: &Operations, cluster: &Cluster, term: &mut watch::Recei
     let ended = app.shutdown.child_token();
     let app = state::in_term(app, current.clone(), ended.clone());
     let cluster = cluster.in_term(Arc::clone(&app.journal));
-    let panics = metrics::counter!("triton_leader_duties_lost_total");
     let watch_term = async {
         // Cancel safe: a token and a watch.
         tokio::select! {
@@ -70,20 +73,33 @@ async fn serve_term(app: &Operations, cluster: &Cluster, term: &mut watch::Recei
     tokio::join!(
         watch_term,
         cluster.lead(app.ring.clone(), ended.clone()),
+        Box::pin(keep_records(&app, &cluster, &ended))
+    );
+}
+
+/// Runs the tasks that act on the records. Older records would let them delete what is still needed, so they wait for the gate.
+async fn keep_records(app: &Operations, cluster: &Cluster, ended: &CancellationToken) {
+    while !matches!(app.gate.standing(&app.store).await, Ok(Standing::Open | Standing::Closed(_))) {
+        if ended.run_until_cancelled(sleep(GATE_PAUSE)).await.is_none() {
+            return;
+        }
+    }
+    let panics = metrics::counter!("triton_leader_duties_lost_total");
+    tokio::join!(
         run_counted(Janitor::new(app.clone()), ended.clone(), panics.clone()),
-        Courier::run(Messages::clone(&app), panics.clone()),
-        run_counted(NoticeMailer::new(Messages::clone(&app)), ended.clone(), panics.clone()),
-        run_counted(MemberRounds(Teaching::clone(&app)), ended.clone(), panics.clone()),
-        run_counted(FileCheck::new(Library::clone(&app), cluster.clone()), ended.clone(), panics.clone()),
+        Courier::run(Messages::clone(app), panics.clone()),
+        run_counted(NoticeMailer::new(Messages::clone(app)), ended.clone(), panics.clone()),
+        run_counted(MemberRounds(Teaching::clone(app)), ended.clone(), panics.clone()),
+        run_counted(FileCheck::new(Library::clone(app), cluster.clone()), ended.clone(), panics.clone()),
         run_counted(Packer::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(RecordingTimes::new(app.clone()), ended.clone(), panics.clone()),
-        run_counted(Sweeper::new(Teaching::clone(&app)), ended.clone(), panics.clone()),
-        run_counted(CommentSweep::new(Teaching::clone(&app)), ended.clone(), panics.clone()),
+        run_counted(Sweeper::new(Teaching::clone(app)), ended.clone(), panics.clone()),
+        run_counted(CommentSweep::new(Teaching::clone(app)), ended.clone(), panics.clone()),
         run_counted(DeletionDays::new(app.clone()), ended.clone(), panics.clone()),
-        run_counted(Backlog::new(Library::clone(&app)), ended.clone(), panics.clone()),
-        run_counted(Silences::new(Ingest::clone(&app)), ended.clone(), panics.clone()),
-        run_counted(Finisher::new(Ingest::clone(&app)), ended.clone(), panics.clone()),
-        run_counted(Reaper::new(Ingest::clone(&app)), ended.clone(), panics.clone()),
+        run_counted(Backlog::new(Library::clone(app)), ended.clone(), panics.clone()),
+        run_counted(Silences::new(Ingest::clone(app)), ended.clone(), panics.clone()),
+        run_counted(Finisher::new(Ingest::clone(app)), ended.clone(), panics.clone()),
+        run_counted(Reaper::new(Ingest::clone(app)), ended.clone(), panics.clone()),
         run_counted(QueueGauges::new(app.clone()), ended.clone(), panics.clone()),
         run_counted(HealthRecorder::new(app.clone(), cluster.clone()), ended.clone(), panics.clone()),
         run_counted(ExpiredRecords::new(app.store.clone(), Arc::clone(&app.journal)), ended.clone(), panics.clone()),

@@ -53,7 +53,11 @@ use self::{
     work_dir::WorkDir,
 };
 use crate::{
-    base::{Base, http::admission::Admission, watermark::Gate},
+    base::{
+        Base,
+        http::admission::Admission,
+        watermark::{self, Gate},
+    },
     config::{Config, Role, RtmpAddresses},
     ingest::{
         Ingest,
@@ -90,7 +94,8 @@ pub struct Running {
     serving: AbortOnDropHandle<Drained>,
     tasks: TaskTracker,
     node: Option<Node>,
-    is_on_nodes: bool,
+    cluster: Cluster,
+    has_failed_recovery: bool,
     admission: Admission,
     captions: CaptionIndex,
     metadata: Metadata,
@@ -147,7 +152,7 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
             return Err(error);
         }
     };
-    let is_on_nodes = cluster.bucket_readiness().is_none();
+    let has_failed_recovery = watermark::needs_recovery(&metadata.store).await?;
     let (sources, source_listener) = Sources::bind(ring.clone()).await.map_err(StartError::Sources)?;
     let accounts = accounts(config, address, &metadata, secret.clone(), smtp.is_some())?;
     let opened = state::Opened {
@@ -181,7 +186,7 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
     let admission = app.admission.clone();
     let captions = app.captions.clone();
     rtmp.spawn(&tasks, &app, &config.proxies.trusted());
-    spawn_tasks(&tasks, config, &app, cluster, metadata.resignation());
+    spawn_tasks(&tasks, config, &app, cluster.clone(), metadata.resignation());
     tasks.spawn(background::run(Eraser::new(metadata.store.clone(), captions.clone()), stop.clone()));
     if let Some(copies) = metadata.copies.clone() {
         tasks.spawn(background::run(copies, stop.clone()));
@@ -196,7 +201,8 @@ async fn start_parts(config: &Config) -> Result<Running, StartError> {
         serving: listeners.serving,
         tasks,
         node,
-        is_on_nodes,
+        cluster,
+        has_failed_recovery,
         admission,
         captions,
         metadata,
@@ -343,7 +349,7 @@ async fn ready(store: Store, journal: Arc<dyn Journal>, ring: Ring, cluster: Clu
 impl Running {
     /// Returns if this process has to end without draining.
     pub fn failure(&self) -> LocalBoxFuture<'static, StartError> {
-        if !self.is_on_nodes {
+        if self.cluster.bucket_readiness().is_some() {
             return Box::pin(std::future::pending());
         }
         let store = self.metadata.store.clone();
@@ -352,7 +358,11 @@ impl Running {
 
     /// Returns if the metadata has gone back in time. Stop the service then, and start it again.
     pub fn restart_needed(&self) -> LocalBoxFuture<'static, ()> {
-        Box::pin(recover::at_start::recovery_needed(self.metadata.store.clone()))
+        Box::pin(recover::at_start::recovery_needed(
+            self.metadata.store.clone(),
+            self.cluster.clone(),
+            self.has_failed_recovery,
+        ))
     }
 
     /// The state through which a signal fails the service's health checks.

@@ -3,6 +3,7 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
+use uuid::Uuid;
 
 use super::KEY_BYTES_MAX;
 use crate::{RecordKind, rest::layout::LayoutRecord};
@@ -18,6 +19,9 @@ pub struct MetadataHeader {
     pub revision: u64,
     /// The time of the export.
     pub exported_at: Timestamp,
+    /// The history of the exporting installation's watermarks. Absent for versions before 0.7.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub history: Option<Uuid>,
     /// The exporting installation's layout. Its nodes store the content.
     pub layout: LayoutRecord,
 }

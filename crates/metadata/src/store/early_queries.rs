@@ -56,14 +56,18 @@ impl Store {
         Ok(row.get::<i64, _>(0).unsigned_abs())
     }
 
-    /// Returns true if a piece for viewers waits for the storage or the metadata. Such failures are the ones that do not count.
-    pub async fn has_stalled_early_jobs(&self) -> Result<bool, StoreError> {
+    /// Returns true if a piece for the viewers of this video, or of any, pauses because of the storage or the metadata. Such
+    /// failures are the ones that do not count.
+    pub async fn has_stalled_early_jobs(&self, video: Option<VideoId>) -> Result<bool, StoreError> {
         let query = sqlx::query_scalar(
             "SELECT EXISTS (SELECT 1 FROM jobs j CROSS JOIN records r ON r.key = j.record_key
-                            WHERE j.state IN ('waiting', 'running') AND j.priority = ?
+                            WHERE j.state = 'waiting' AND j.priority = ?1 AND j.not_before_ms > ?2
+                              AND j.video_id = coalesce(?3, j.video_id)
                               AND r.value ->> 'last_error' IS NOT NULL AND r.value ->> 'failures' = 0)",
         );
-        query.bind(JobRecord::VIEWER_PRIORITY).fetch_one(&self.readers).await.during("looking for stalled early jobs")
+        let query = query.bind(JobRecord::VIEWER_PRIORITY).bind(self.now().as_millisecond());
+        let query = query.bind(video.map(|id| id.to_string()));
+        query.fetch_one(&self.readers).await.during("looking for stalled early jobs")
     }
 
     /// Videos with early jobs whose early renditions were superseded before `before`, or have ended. At most `limit`.

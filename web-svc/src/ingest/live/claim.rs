@@ -15,7 +15,7 @@ use triton_records::{BroadcastEvent, BroadcastRecord, EndReason, Event, Mark, St
 use super::{Slot, commit, ending, report};
 use crate::{
     base::events,
-    base::watermark::{Standing, site_closed},
+    base::watermark::Standing,
     ingest::Ingest,
     library::{
         live::stored_segments::{count, count_segments},
@@ -59,8 +59,9 @@ pub(super) async fn check(
     own: Option<VideoId>,
 ) -> Result<(), ApiError> {
     app.membership.require(Feature::Live)?;
-    if app.gate.standing(&app.store).await? != Standing::Open {
-        return Err(site_closed());
+    let standing = app.gate.standing(&app.store).await?;
+    if standing != Standing::Open {
+        return Err(standing.refusal());
     }
     if !may_send(app, owner, home).await? {
         let detail = "The owner of this stream may no longer upload there. Ask an administrator.";

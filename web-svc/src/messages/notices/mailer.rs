@@ -20,6 +20,7 @@ use triton_records::{NoticeKind, OutboxRecord, Recipient, RecordKey};
 use super::reading;
 use crate::{
     base::catalogue::Catalogue,
+    base::watermark::Standing,
     messages::{Messages, mail, outbox::WAITING_MAX},
 };
 
@@ -70,7 +71,10 @@ impl BackgroundWork for NoticeMailer {
     }
 
     async fn work(&mut self, stop: &CancellationToken) {
-        if !mail::sends_notices(&self.app) {
+        // A closed site may have recipients who were removed.
+        if !mail::sends_notices(&self.app)
+            || !matches!(self.app.gate.standing(&self.app.store).await, Ok(Standing::Open))
+        {
             return;
         }
         for round in [Round::Urgent, Round::Videos, Round::Daily] {

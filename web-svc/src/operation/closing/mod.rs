@@ -5,8 +5,8 @@ pub(crate) mod watermark_keeper;
 
 use jiff::{SignedDuration, Timestamp};
 use serde::de::IgnoredAny;
-use triton_api::{ProblemType, rest::storage::Watermark};
-use triton_cluster::Cluster;
+use triton_api::{ProblemType, metadata::MetadataHeader, rest::storage::Watermark};
+use triton_cluster::{Cluster, watermarks::StoredWatermark};
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, Journal, JournalError, decide},
@@ -16,21 +16,57 @@ use triton_records::WorkKind;
 
 use crate::base::{
     Base,
-    watermark::{self, Gap, Standing, WatermarkRecord},
+    watermark::{self, Gap, Gate, Standing, WatermarkRecord},
 };
 
 /// A watermark follows its change within this time.
 const WATERMARK_DELAY_MAX: SignedDuration = SignedDuration::from_secs(5);
 
 /// The latest of these watermarks that belongs to the record. A record from before the first one fits any history.
-pub(crate) fn newest(record: Option<&Stored<WatermarkRecord>>, found: &[Watermark]) -> Option<Watermark> {
+fn newest(record: Option<&Stored<WatermarkRecord>>, found: &[Watermark]) -> Option<Watermark> {
     let history = record.map(|record| record.value.watermark.history);
     let own = found.iter().filter(|one| history.is_none_or(|history| history == one.history));
     own.max_by_key(|one| one.serial).copied()
 }
 
+/// Returns true if the metadata is in use, but the storage has only the watermarks of an installation that has taken it over.
+pub(crate) async fn is_replaced(store: &Store, found: &[Watermark]) -> Result<bool, StoreError> {
+    let record = watermark::read(store).await?;
+    Ok(!found.is_empty() && newest(record.as_ref(), found).is_none() && !is_unused(store).await?)
+}
+
+/// Makes the first comparison of a process, and returns true if it has closed the site. The gate stays unchecked until the
+/// storage of this installation answers.
+///
+/// Without etcd, a local copy that is behind the storage cannot be told from a restore. The gate then waits until it has caught up.
+pub(crate) async fn check(
+    store: &Store,
+    journal: &dyn Journal,
+    gate: &Gate,
+    places: &[StoredWatermark],
+) -> Result<bool, JournalError> {
+    let found = watermarks_of(places);
+    if places.is_empty() || is_replaced(store, &found).await.map_err(JournalError::Unavailable)? {
+        return Ok(false);
+    }
+    let is_closed = match close_if_older(store, journal, &found, false).await {
+        Err(JournalError::Unreachable(_) | JournalError::Lagging { .. } | JournalError::Conflict { .. }) => {
+            let record = watermark::read(store).await.map_err(JournalError::Unavailable)?;
+            gate.expect(newest(record.as_ref(), &found).map_or(0, |newest| newest.serial));
+            false
+        }
+        closed => closed?,
+    };
+    gate.set_checked();
+    Ok(is_closed)
+}
+
+pub(crate) fn watermarks_of(places: &[StoredWatermark]) -> Vec<Watermark> {
+    places.iter().filter_map(|place| place.watermark).collect()
+}
+
 /// Closes the site if the storage has a later watermark than the metadata, and returns true then. With `is_copy`, the caller
-/// knows that the metadata was restored.
+/// knows that the metadata was restored, and it continues the history of the storage.
 pub(crate) async fn close_if_older(
     store: &Store,
     journal: &dyn Journal,
@@ -53,7 +89,7 @@ async fn closed_record(
     is_copy: bool,
 ) -> Result<Option<WatermarkRecord>, StoreError> {
     let own = stored.map(|stored| stored.value.watermark);
-    let newest = newest(stored, found);
+    let newest = newest(stored, found).or_else(|| newest(None, found).filter(|_| is_copy));
     let is_older = newest.is_some_and(|newest| own.is_none_or(|own| !own.has_reached(&newest)));
     // New metadata may take over a storage, in order to import the records that belong to it.
     if !is_copy && (!is_older || (own.is_none() && is_unused(store).await?)) {
@@ -69,7 +105,7 @@ async fn closed_record(
     });
     if let Some(newest) = newest.filter(|_| is_older) {
         record.watermark.history = newest.history;
-        record.watermark.serial = newest.serial + 1;
+        record.watermark.serial = record.watermark.serial.max(newest.serial + 1);
     }
     Ok(Some(record))
 }
@@ -95,7 +131,7 @@ pub(crate) async fn open(app: &Base) -> Result<(), ApiError> {
     }
     let is_writing = app.store.unfinished(WorkKind::Restore).await?.is_some()
         || app.store.unfinished(WorkKind::Import).await?.is_some();
-    if is_writing || standing == Standing::Behind {
+    if is_writing || !matches!(standing, Standing::Closed(_)) {
         let detail = "The records are not complete yet. Finish the restore or the import, then open the site.";
         return Err(ApiError::new(ProblemType::Conflict, detail));
     }
@@ -109,17 +145,15 @@ pub(crate) async fn open(app: &Base) -> Result<(), ApiError> {
 pub(crate) async fn gap_of_export(
     app: &Base,
     cluster: &Cluster,
-    exported_at: Timestamp,
+    export: &MetadataHeader,
 ) -> Result<Option<Gap>, StoreError> {
     cluster.probe().await;
-    let found: Vec<Watermark> = cluster.watermarks().await.iter().filter_map(|stored| stored.watermark).collect();
-    let record = watermark::read(&app.store).await?;
-    let until = predecessor_changed_at(record.as_ref(), &found).filter(|at| *at > exported_at + WATERMARK_DELAY_MAX);
-    Ok(until.map(|_| Gap { from: Some(exported_at), until, is_recovered: true, doubted_revision: 0 }))
-}
-
-fn predecessor_changed_at(record: Option<&Stored<WatermarkRecord>>, found: &[Watermark]) -> Option<Timestamp> {
-    let record = record.map(|record| &record.value);
-    let foreign = found.iter().filter(|one| record.is_none_or(|record| record.watermark.history != one.history));
-    foreign.map(|one| one.changed_at).chain(record.and_then(|record| record.predecessor_changed_at)).max()
+    let mut found = watermarks_of(&cluster.watermarks().await);
+    let record = watermark::read(&app.store).await?.map(|record| record.value);
+    found.extend(record.as_ref().and_then(|record| record.predecessor));
+    // An installation may import its own export, to get some records back.
+    let history = export.history.filter(|history| record.is_none_or(|record| record.watermark.history != *history));
+    let changes = found.iter().filter(|one| Some(one.history) == history).map(|one| one.changed_at);
+    let until = changes.max().filter(|at| *at > export.exported_at + WATERMARK_DELAY_MAX);
+    Ok(until.map(|_| Gap { from: Some(export.exported_at), until, is_recovered: true, doubted_revision: 0 }))
 }

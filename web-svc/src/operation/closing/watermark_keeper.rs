@@ -14,7 +14,7 @@ use triton_metadata::{
 };
 use triton_records::RecordKey;
 
-use super::{close_if_older, predecessor_changed_at};
+use super::{check, close_if_older, watermarks_of};
 use crate::base::{Base, watermark};
 
 /// The usual time between two watermarks while the metadata changes.
@@ -99,25 +99,32 @@ impl WatermarkKeeper {
     async fn compare_and_raise(&mut self) -> Result<bool, JournalError> {
         let (store, journal) = (&self.app.store, &*self.app.journal);
         let places = self.cluster.watermarks().await;
+        if !self.app.gate.is_checked() {
+            check(store, journal, &self.app.gate, &places).await?;
+        }
         // Without an answer, restored metadata could overtake the storage before anybody has compared them.
-        if places.is_empty() || (journal.obstacle().is_some() && !self.app.membership.is_alone()) {
+        let is_etcd_away = journal.obstacle().is_some() && !self.app.membership.is_alone();
+        if places.is_empty() || !self.app.gate.is_checked() || is_etcd_away {
             return Ok(false);
         }
         let highest = self.app.gate.highest_serial();
         let before = watermark::read(store).await.map_err(JournalError::Unavailable)?;
-        let mut found: Vec<Watermark> = places.iter().filter_map(|place| place.watermark).collect();
-        let predecessor = predecessor_changed_at(before.as_ref(), &found);
+        let mut found = watermarks_of(&places);
+        let known = before.as_ref().map(|record| &record.value);
+        let foreign = found.iter().filter(|one| known.is_none_or(|known| known.watermark.history != one.history));
+        let predecessor =
+            foreign.copied().chain(known.and_then(|known| known.predecessor)).max_by_key(|one| one.changed_at);
         // This process may have seen a watermark that has never reached the storage. Its tokens are unknown.
         if let Some(own) = before.as_ref().map(|record| record.value.watermark)
             && found.iter().chain([&own]).all(|one| one.serial < highest)
         {
             found.push(Watermark { serial: highest, admin_tokens: BlobHash::from([0; 32]), ..own });
         }
-        let is_due = before.as_ref().is_none_or(|record| {
-            self.changed > Some(record.revision) || record.value.predecessor_changed_at != predecessor
-        });
+        let is_due = before
+            .as_ref()
+            .is_none_or(|record| self.changed > Some(record.revision) || record.value.predecessor != predecessor);
         if !close_if_older(store, journal, &found, false).await? && is_due {
-            watermark::raise(store, journal, |record| record.predecessor_changed_at = predecessor).await?;
+            watermark::raise(store, journal, |record| record.predecessor = predecessor).await?;
         }
         self.changed = None;
         let Some(record) = watermark::read(store).await.map_err(JournalError::Unavailable)? else { return Ok(false) };

@@ -23,7 +23,10 @@ use triton_metadata::store::{Snapshot, StoreError};
 use triton_records::{CommentRecord, DiscussionId, JobRules, RecordKey, VideoRecord};
 
 use super::error::ExportError;
-use crate::operation::Operations;
+use crate::{
+    base::watermark::{self, WatermarkRecord},
+    operation::Operations,
+};
 
 /// The size of one chunk, in bytes.
 const CHUNK_BYTES: usize = 64 * 1024;
@@ -128,7 +131,8 @@ pub async fn header(snapshot: &mut Snapshot, content: Content, now: Timestamp) -
         _ => FORMAT,
     };
     let revision = snapshot.revision().get();
-    Ok(MetadataHeader { format: format.to_owned(), v: VERSION, revision, exported_at: now, layout })
+    let history = snapshot.get::<WatermarkRecord>(&watermark::KEY).await?.map(|record| record.value.watermark.history);
+    Ok(MetadataHeader { format: format.to_owned(), v: VERSION, revision, exported_at: now, history, layout })
 }
 
 pub struct Exporter {

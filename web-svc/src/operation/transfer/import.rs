@@ -52,7 +52,7 @@ pub(super) async fn import(
         Some(nodes) => cluster.adopt_nodes(&spool.header.layout, nodes).await?,
         None => 0,
     };
-    let gap = closing::gap_of_export(app, cluster, spool.header.exported_at).await?;
+    let gap = closing::gap_of_export(app, cluster, &spool.header).await?;
     if let Some(gap) = gap {
         watermark::raise(&app.store, &*app.journal, |record| record.close(gap)).await?;
     }

@@ -3,14 +3,17 @@
 use std::time::Duration;
 
 use futures_util::TryStreamExt as _;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, de::IgnoredAny};
 use tokio::{
     sync::broadcast::error::RecvError,
     time::{Instant, sleep},
 };
 use tokio_util::sync::CancellationToken;
 use triton_api::VideoId;
-use triton_cluster::{Cluster, stored_blobs::StorageCondition};
+use triton_cluster::{
+    Cluster,
+    stored_blobs::{StorageCondition, StoredBlobs},
+};
 use triton_http::{ApiError, background::BackgroundWork};
 use triton_metadata::{
     journal::{Change, Expect},
@@ -73,7 +76,7 @@ impl FileCheck {
     }
 
     async fn round(&mut self) -> Result<(), ApiError> {
-        let Some(condition) = self.cluster.storage_condition() else { return Ok(()) };
+        let Some(condition) = self.cluster.storage_condition() else { return self.recheck().await };
         let is_known =
             self.compared.as_ref().is_some_and(|(known, at)| *known == condition && at.elapsed() < COMPARISON_INTERVAL);
         if is_known || Instant::now() < self.rests_until {
@@ -87,7 +90,12 @@ impl FileCheck {
 
     async fn compare(&self) -> Result<(), ApiError> {
         let (app, mut unreachable) = (&self.app, 0);
-        let stored = self.cluster.stored_blobs().await.map_err(ApiError::internal)?;
+        let has_videos = !app.store.list::<IgnoredAny>("video/", 1).await?.is_empty();
+        let stored = if has_videos {
+            self.cluster.stored_blobs().await.map_err(ApiError::internal)?
+        } else {
+            StoredBlobs::default()
+        };
         let mut videos = app.store.all_videos();
         while let Some(video) = videos.try_next().await? {
             if video.deleted_at.is_none() {

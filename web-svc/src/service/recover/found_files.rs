@@ -5,9 +5,9 @@ use std::collections::{BTreeSet, HashMap};
 use bytes::Bytes;
 use futures_util::TryStreamExt as _;
 use triton_api::{
-    BlobHash, NodeUrl,
+    BlobHash, NodeId, NodeUrl,
     rest::{
-        layout::{LayoutRecord, NodeState},
+        layout::{Layout, LayoutRecord, NodeState},
         storage::{InventoryEntry, Watermark},
     },
 };
@@ -30,6 +30,8 @@ pub(super) struct Inventory {
     pub(super) place: Place,
     pub(super) videos: FoundVideos,
     pub(super) watermarks: Vec<Watermark>,
+    /// False if a node was left out.
+    pub(super) is_complete: bool,
 }
 
 /// The storage that was asked.
@@ -61,20 +63,21 @@ impl Inventory {
             }
         }
         let layout = layouts.into_iter().max_by_key(LayoutRecord::rank).ok_or(failure)?;
-        // Each blob is on a majority of its replicas, so fewer nodes than that may be missing.
-        let active = layout.current.nodes.iter().filter(|node| node.state == NodeState::Active).count();
-        let mut spare_nodes = active.min(layout.current.replicas.into()) / 2;
-        let mut videos = HashMap::new();
+        let (mut videos, mut silent) = (HashMap::new(), BTreeSet::new());
         for node in layout.nodes().into_iter().filter(|node| node.state != NodeState::Down) {
             let url = addresses.get(&node.id).copied().unwrap_or(&node.url);
             tracing::info!(%url, "reading the list of blobs");
             let client = NodeClient::new(caller.clone(), url.clone()).with_tls(node.tls);
             if let Err(error) = read_node(&client, &mut videos).await {
                 tracing::warn!(%url, %error, "a storage node does not list its content");
-                spare_nodes = spare_nodes.checked_sub(1).ok_or_else(|| failed(url, error))?;
+                silent.insert(node.id);
+                if lacks_majority(&layout.current, &silent) {
+                    return Err(failed(url, error));
+                }
             }
         }
-        Ok(Self { place: Place::Nodes(Box::new(layout)), videos, watermarks })
+        let is_complete = silent.is_empty() && layout.nodes().iter().all(|node| node.state != NodeState::Down);
+        Ok(Self { place: Place::Nodes(Box::new(layout)), videos, watermarks, is_complete })
     }
 
     /// Lists the blobs and the tombstones in S3.
@@ -107,8 +110,16 @@ impl Inventory {
             return Err(RecoverError::Unused);
         }
         let watermarks = Vec::from_iter(watermark_in(&bucket).await?);
-        Ok(Self { place: Place::Bucket(bucket), videos, watermarks })
+        Ok(Self { place: Place::Bucket(bucket), videos, watermarks, is_complete: true })
     }
+}
+
+/// Each blob is on a majority of its replicas, so a partition may lack the answers of fewer nodes than that.
+fn lacks_majority(layout: &Layout, silent: &BTreeSet<NodeId>) -> bool {
+    layout.partitions().any(|partition| {
+        let replicas: Vec<NodeId> = layout.replicas_of(partition).map(|node| node.id).collect();
+        replicas.iter().filter(|id| silent.contains(id)).count() > replicas.len() / 2
+    })
 }
 
 async fn read_node(node: &NodeClient, videos: &mut FoundVideos) -> Result<(), ClientError> {

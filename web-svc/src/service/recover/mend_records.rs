@@ -31,7 +31,7 @@ use crate::{
     base::watermark::{self, Gap},
     library::collections::deletion_day,
     messages::outbox,
-    operation::closing::close_if_older,
+    operation::closing::{close_if_older, is_replaced},
 };
 
 /// A withheld video skips this many access epochs, so that the grants from after the copy end, too.
@@ -41,6 +41,8 @@ const LOST_EPOCHS_MAX: u32 = 10_000;
 pub(super) struct Records<'a> {
     pub(super) store: &'a Store,
     pub(super) journal: &'a dyn Journal,
+    /// False if a node that was left out may have more files.
+    pub(super) knows_all_files: bool,
 }
 
 impl Records<'_> {
@@ -49,7 +51,8 @@ impl Records<'_> {
         if report.origin == Origin::Current && self.store.unfinished(WorkKind::Restore).await?.is_some() {
             return Err(RecoverError::Restoring);
         }
-        close_if_older(self.store, self.journal, &inventory.watermarks, report.origin != Origin::Current).await?;
+        let is_copy = report.origin != Origin::Current || is_replaced(self.store, &inventory.watermarks).await?;
+        close_if_older(self.store, self.journal, &inventory.watermarks, is_copy).await?;
         if report.origin == Origin::Current && watermark::needs_recovery(self.store).await? {
             report.origin = Origin::Older;
         }
@@ -153,6 +156,14 @@ impl Records<'_> {
         let is_new = before.state == VideoState::Uploading;
         report.incomplete.extend(found.get(&id).filter(|files| is_new && files.has_gap(id)).map(|_| id));
         if video.apply(Event::Recovered(found), self.store.now()).is_err() {
+            let may_return = !self.knows_all_files || !before.lost_blobs.is_empty();
+            if let Some(stored) = stored.filter(|_| may_return && !is_new && !before.is_older_than(found)) {
+                // The video may be lost or deleted. In the trash, nobody sees it, and its owner can still take it out.
+                video.apply(Event::Deleted, self.store.now()).ok();
+                self.journal.commit(Change::new().put_video(self.store, &stored, &mut video).await?).await?;
+                report.in_trash += 1;
+                return Ok(());
+            }
             // It was deleted after the copy, or nothing of it has arrived. Tombstones expire, so there may be no trace.
             self.forget_generations(id, &BTreeSet::new()).await?;
             return self.delete_all(RecordKey::video(id).as_str()).await;

@@ -70,7 +70,9 @@ pub enum RecoverError {
     #[error("a restore is not finished here: start web-svc, and repeat `tritonctl backup restore` instead")]
     Restoring,
     /// Videos could be overlooked, or seem shorter than they are.
-    #[error("the storage node {url} does not list its content: {source}. Start it, and try again")]
+    #[error(
+        "the storage node {url} does not list its content: {source}. Start it, or remove it with `tritonctl node remove --force`"
+    )]
     Node { url: NodeUrl, source: Box<ClientError> },
     /// The records cannot be read.
     #[error("{}", error_chain(.0))]
@@ -136,6 +138,6 @@ async fn mend(
     inventory: Inventory,
     origin: Origin,
 ) -> Result<Report, RecoverError> {
-    let records = mend_records::Records { store, journal };
+    let records = mend_records::Records { store, journal, knows_all_files: inventory.is_complete };
     Box::pin(records.mend(inventory, Report { origin, ..Report::default() })).await
 }

@@ -123,6 +123,7 @@ async fn tokens_of_administrators_count_only_if_none_was_revoked_in_the_gap() {
     put_back(&mut web, &saved).await;
     assert!(is_refused(&token, "/api/v1/videos").await);
     token.send(Method::POST, OPENING, Value::Null, 503).await;
+    token.send(Method::PATCH, "/api/v1/site", json!({"default_visibility": "public"}), 503).await;
     let (new_token, _) = with_token(&people.anonymous.sign_in("admin").await).await;
     new_token.send(Method::POST, OPENING, Value::Null, 200).await;
 }
@@ -215,7 +216,7 @@ async fn import_of_an_outdated_export_closes_the_site() {
     make_private(&operator, &id).await;
     old.process.terminate(READY_DEADLINE);
 
-    let new = WebService::start_on(std::slice::from_ref(&nodes[1].url), &[]).await;
+    let mut new = WebService::start_on(std::slice::from_ref(&nodes[1].url), &[]).await;
     let operator = operator.at(&new.origin);
     operator
         .request(Method::POST, "/api/v1/admin/metadata")
@@ -228,4 +229,41 @@ async fn import_of_an_outdated_export_closes_the_site() {
     eventually(READY_DEADLINE, async || new.process.log().contains("so the site is closed")).await;
     let visitor = operator.with("visitor", "x-forwarded-for", "192.0.2.1".to_owned());
     eventually(READY_DEADLINE, async || is_refused(&visitor, &format!("/api/v1/videos/{id}")).await).await;
+
+    // The former installation lacks all changes of the new one.
+    let history = nodes[1].client().info().await.unwrap().watermark.unwrap().history;
+    eventually(SETTLE_DEADLINE, async || nodes[0].client().info().await.unwrap().watermark.unwrap().history == history)
+        .await;
+    new.process.kill();
+    old.restart().await;
+    assert_eq!(visitor.at(&old.origin).get("/api/v1/videos").await.0, 503);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn older_catalog_shows_nothing_while_its_nodes_are_away_and_recovers_with_a_majority() {
+    let mut nodes = futures_util::future::join_all((0..3).map(|_| StorageNode::start(None))).await;
+    let mut web = WebService::start_on(&nodes.iter().map(|node| node.url.clone()).collect::<Vec<_>>(), &[]).await;
+    let (people, saved) = (People::of(&web).await, tempfile::tempdir().unwrap());
+    let id = upload(&web, &people.owner).await;
+    web.process.terminate(READY_DEADLINE);
+    copy_catalog(&web.data_dir(), saved.path());
+    web.restart().await;
+    make_private(&people.owner, &id).await;
+    web.process.terminate(READY_DEADLINE);
+    copy_catalog(saved.path(), &web.data_dir());
+    for node in &mut nodes {
+        node.process.kill();
+    }
+
+    web.process.restart();
+    web.process.wait_ready(&format!("{}/healthz", web.origin), READY_DEADLINE).await;
+    let video = format!("/api/v1/videos/{id}");
+    for caller in [&people.anonymous, &people.admin] {
+        assert_eq!(caller.get(&video).await.0, 503, "{}", caller.name);
+    }
+    assert_eq!(people.admin.json("/api/v1/admin/health").await["machines"].as_array().map(Vec::is_empty), Some(false));
+    nodes[0].restart().await;
+    eventually(READY_DEADLINE, async || web.process.log().contains("cannot recover the metadata. Until then")).await;
+    nodes[1].restart().await;
+    eventually(READY_DEADLINE, async || is_refused(&people.anonymous, &video).await).await;
 }

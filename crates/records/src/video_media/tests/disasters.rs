@@ -1,4 +1,4 @@
-//! Backups, restores and recoveries.
+//! Lost files, backups, restores and recoveries.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -26,6 +26,13 @@ pub(super) struct Saved {
 }
 
 impl World {
+    /// The check misses a file of the generation that plays, or finds all files again.
+    pub(super) fn check_files(&mut self) {
+        let playing = self.video.published.as_ref().filter(|_| self.rng.random_ratio(3, 4));
+        let lost = playing.map(|one| VideoRecord::still_file(self.video.id, one.generation, "poster.jpg"));
+        self.commit(Event::Checked(lost.into_iter().collect()), Vec::new());
+    }
+
     pub(super) fn save(&mut self) -> Saved {
         self.log.push("the records are saved".to_owned());
         let video: VideoRecord = serde_json::from_value(serde_json::json!(self.video)).unwrap();

@@ -17,7 +17,7 @@ use self::world::World;
 use super::Event;
 
 const STEPS: usize = 40;
-const KINDS_OF_EVENTS: usize = 41;
+const KINDS_OF_EVENTS: usize = 42;
 
 /// A new kind of event gets the next number here. The test then fails until a step commits it.
 fn kind(event: &Event<'_>) -> usize {
@@ -63,6 +63,7 @@ fn kind(event: &Event<'_>) -> usize {
         Event::EncodeTimeChosen(..) => 38,
         Event::Completed(..) => 39,
         Event::DeferredFailed(..) => 40,
+        Event::Checked(..) => 41,
     }
 }
 

@@ -59,7 +59,8 @@ impl World {
             }
             82..86 => self.empty_trash(),
             86..87 => self.report(Outcome::Plain(Event::EarlyExpired(self.now))),
-            87..89 => self.collect_orphans(),
+            87..88 => self.collect_orphans(),
+            88..89 => self.check_files(),
             89..92 => self.copy = Some(self.save()),
             92..95 => self.recover(),
             95..98 => self.back_up(),

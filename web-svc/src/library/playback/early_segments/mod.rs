@@ -112,7 +112,9 @@ async fn look(app: &Library, wanted: Wanted, has_had_job: bool) -> Result<Found,
         _ if !is_open => Err(ApiError::not_found("The video has changed. Load it again.")),
         // The job has given up. Only the ladder can still bring this part.
         Some(job) if job.state == JobState::Done && track == EarlyTrack::Video => Err(not_encoded()),
-        _ if app.journal.obstacle().is_some() || app.store.has_stalled_early_jobs().await? => Ok(Found::Unstorable),
+        _ if app.journal.obstacle().is_some() || app.store.has_stalled_early_jobs(Some(id)).await? => {
+            Ok(Found::Unstorable)
+        }
         Some(_) => Ok(Found::Job),
         None => order(app, wanted, video.revision, &jobs, has_had_job).await,
     }
@@ -148,6 +150,9 @@ async fn order(
         return Ok(Found::Nothing);
     }
     if app.store.awaited_early_jobs().await? >= QUEUE_FACTOR * open_jobs_max(app) {
+        if app.store.has_stalled_early_jobs(None).await? {
+            return Ok(Found::Unstorable);
+        }
         return if open_jobs > 0 || has_lost_job { Ok(Found::Nothing) } else { Err(too_many()) };
     }
     let others: Vec<_> = near.iter().filter_map(|job| job.kind.early_piece()).collect();
