@@ -9,7 +9,7 @@ use std::{
     collections::BTreeMap,
     path::Path,
     sync::{
-        Mutex, MutexGuard, PoisonError,
+        Arc, Mutex, MutexGuard, PoisonError,
         atomic::{AtomicBool, Ordering},
     },
 };
@@ -28,7 +28,8 @@ use super::{
     OpenError, Store, StoreError,
     disk::{
         Disk, DiskError,
-        data_dir::{self, LAYOUT, PEERS},
+        data_dir::{self, DataDir, LAYOUT, PEERS},
+        file_system::OsFileSystem,
     },
     uptime::LOST_UPTIME_SECONDS_MAX,
 };
@@ -58,7 +59,8 @@ pub fn accept_old_content(root: &Path) -> Result<(), OpenError> {
     if matches!(root.join(LAYOUT).try_exists(), Ok(false)) {
         return Err(OpenError::Unused(root.to_owned()));
     }
-    Ok(PeersFile::new_beginning().save(&Store::open(root, None)?.disk)?)
+    let dir = DataDir::open(root, Arc::new(OsFileSystem), None)?;
+    Ok(PeersFile::new_beginning().save(&dir.disk)?)
 }
 
 #[derive(Debug)]
