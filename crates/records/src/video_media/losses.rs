@@ -43,12 +43,14 @@ impl Media {
         self.lost_sets().any(|set| set.generation().is_none())
     }
 
-    /// The generation that plays, without everything that cannot be read. `None` if it has no picture left.
+    /// The generation that plays, without everything that cannot be read. `None` if its picture, or all of it, is lost.
     pub fn playing(&self) -> Option<Published> {
         let mut published = self.published.clone()?;
         if self.lost_blobs.is_empty() {
             return Some(published);
         }
+        let has_picture = |published: &Published| published.renditions.iter().any(|rendition| rendition.width > 0);
+        let had_picture = has_picture(&published);
         if self.lacks_source_of(&published) && !published.renditions.is_empty() {
             published.renditions.remove(0);
         }
@@ -56,7 +58,7 @@ impl Media {
         published.renditions.retain(|rendition| !self.has_lost_in(generation, &format!("{}/", rendition.name)));
         published.poster &= !self.has_lost_in(generation, "poster");
         published.storyboard &= !self.has_lost_in(generation, "storyboard");
-        published.renditions.iter().any(|rendition| rendition.width > 0).then_some(published)
+        (!published.renditions.is_empty() && has_picture(&published) == had_picture).then_some(published)
     }
 
     /// Returns true if all of this generation can be read.

@@ -128,6 +128,7 @@ impl WatermarkKeeper {
         }
         self.changed = None;
         let Some(record) = watermark::read(store).await.map_err(JournalError::Unavailable)? else { return Ok(false) };
+        self.app.gate.expect(record.value.watermark.serial);
         Ok(self.cluster.raise_watermarks(&places, &record.value.watermark).await)
     }
 }

@@ -2,7 +2,11 @@
 
 use futures_util::future::join_all;
 use triton_api::rest::{
-    cluster::NodeHealth, health::VideoName, layout::NodeState, rebalance::ApplyRequest, video::VideoState,
+    cluster::{NewNode, NodeHealth},
+    health::VideoName,
+    layout::NodeState,
+    rebalance::ApplyRequest,
+    video::VideoState,
 };
 use triton_testkit::{StorageNode, WebService, clips, eventually};
 
@@ -74,6 +78,10 @@ async fn dead_nodes_with_the_only_copies_of_a_video_are_not_removed() {
     })
     .await;
     assert_eq!(client.video(id).await.unwrap().state, VideoState::Ready, "silent machines prove no loss");
+    let spares = join_all((3..5).map(start)).await;
+    for spare in &spares {
+        client.add_node(&NewNode { url: spare.url.clone(), zone: None, weight: None, tls: None }).await.unwrap();
+    }
     assert_eq!(client.plan_remove_node(nodes[1].id, true).await.unwrap().videos_lost, [VideoName { id, title }]);
     client.remove_node(nodes[1].id, true).await.unwrap();
     client.remove_node(nodes[2].id, true).await.unwrap();

@@ -69,6 +69,8 @@ async fn restored_catalog_needs_a_takeover_and_orphans_come_back() {
     stop(&mut web);
     copy_catalog(&web.data_dir(), &with_video);
 
+    // The storage of 0.6.0 has no watermark, so no recovery begins by itself.
+    fixture.s3.request("DELETE", "/school/videos/tritontube-watermark.json", b"").unwrap();
     restore(&fixture, &mut web, &without_video, "is a restored one").await;
     let encoded = |folder| fixture.keys(&format!("school/videos/{folder}/v/{}/1/", original.0));
     let files = encoded("blobs").len() + encoded("orphans").len();

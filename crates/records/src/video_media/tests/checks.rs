@@ -22,8 +22,9 @@ impl World {
             "the quota counts the file, or its replacement if that is larger"
         );
         if self.video.state == VideoState::Ready {
-            assert!(self.video.lost_blobs.is_empty(), "lost renditions are not made again");
-            let plays = self.read(&BlobSet::Generation(self.video.published.as_ref().unwrap().generation));
+            let published = self.video.published.as_ref().unwrap();
+            assert!(self.video.is_intact(published), "lost renditions are not made again");
+            let plays = self.read(&BlobSet::Generation(published.generation));
             let file = self.truth.replacement.unwrap_or(self.truth.playing);
             assert_eq!(
                 plays,
