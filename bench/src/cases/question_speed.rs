@@ -15,7 +15,7 @@ use super::{
 use crate::{
     case_outcome::{Finding, Outcome},
     harness::Bench,
-    library::{LINE_SECONDS, Library, SHARED_STEP, bilingual::Question},
+    library::{LINE_SECONDS, Library, SHARED_STEP, WITHOUT_FILES, bilingual::Question},
     spread::Spread,
 };
 
@@ -31,7 +31,7 @@ pub(super) fn ten_million_lines(bench: &Bench) -> anyhow::Result<Outcome> {
 }
 
 async fn measure(lines: u32) -> anyhow::Result<Outcome> {
-    let web = WebService::start(&["--transcode-slots", "0"]).await;
+    let web = WebService::start(WITHOUT_FILES).await;
     let library = Library { lines, is_for_questions: true, ..Library::LARGE };
     fill_and_index(&web, library).await?;
     let (_, person, admin) = sign_up(&web.origin).await?;

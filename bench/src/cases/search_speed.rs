@@ -11,7 +11,7 @@ use triton_testkit::WebService;
 use crate::{
     case_outcome::{Finding, Outcome},
     harness::Bench,
-    library::{Library, speech},
+    library::{Library, WITHOUT_FILES, speech},
     spread::Spread,
 };
 
@@ -23,7 +23,7 @@ const INDEX_DEADLINE: Duration = Duration::from_secs(3600);
 
 pub(super) fn million_lines(bench: &Bench) -> anyhow::Result<Outcome> {
     bench.runtime.block_on(async {
-        let web = WebService::start(&["--transcode-slots", "0"]).await;
+        let web = WebService::start(WITHOUT_FILES).await;
         let library = Library::LARGE;
         fill_and_index(&web, library).await?;
         measure(&web.origin, library).await

@@ -20,7 +20,7 @@ use triton_testkit::WebService;
 use crate::{
     case_outcome::{Finding, Outcome},
     harness::Bench,
-    library::{self, Library},
+    library::{self, Library, WITHOUT_FILES},
     spread::Spread,
 };
 
@@ -49,7 +49,7 @@ pub(super) fn two_thousand(bench: &Bench) -> anyhow::Result<Outcome> {
 
 /// Returns the commits per second while the viewers watch this many videos, and the number of videos with wrong figures.
 async fn watch(videos: u32) -> anyhow::Result<(f64, u32)> {
-    let mut web = WebService::start(&["--transcode-slots", "0"]).await;
+    let mut web = WebService::start(WITHOUT_FILES).await;
     // Twenty lines make a video of 80 seconds.
     Library { videos, lines: 20, ..Library::LARGE }.fill(&web.origin).await?;
     let ids = all_ids(&web).await?;

@@ -22,6 +22,8 @@ use triton_client::{Caller, WebClient};
 use triton_records::{CaptionRecord, RecordKey, VideoRecord};
 use triton_ring::{Ring, RingLimits};
 
+/// The arguments of a service with invented videos. It would otherwise find that their files are lost.
+pub(crate) const WITHOUT_FILES: &[&str] = &["--transcode-slots=0", "--file-check-seconds=0"];
 /// The number of videos that are written at the same time.
 const WRITERS: usize = 16;
 /// The time between two lines.

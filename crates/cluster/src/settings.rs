@@ -25,6 +25,8 @@ pub struct ClusterSettings {
     pub orphan_interval: Duration,
     /// The minimum age of such a blob before it is moved aside.
     pub orphan_age: Duration,
+    /// The time between two comparisons of all videos with the storage, unless its condition changes. `None` turns them off.
+    pub file_check_interval: Option<Duration>,
     /// The rate limit for all copies between nodes together, in migrations and repairs; `None` for no limit.
     pub copy_bytes_per_second: Option<NonZeroU64>,
 }

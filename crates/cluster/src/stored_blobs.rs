@@ -3,6 +3,7 @@
 use std::{
     collections::BTreeSet,
     hash::{BuildHasher as _, RandomState},
+    time::Duration,
 };
 
 use futures_util::TryStreamExt as _;
@@ -44,6 +45,10 @@ impl StoredBlobs {
 }
 
 impl Cluster {
+    pub fn file_check_interval(&self) -> Option<Duration> {
+        self.inner.settings.file_check_interval
+    }
+
     /// `None` during a rebalance, and while a node is still starting.
     pub fn storage_condition(&self) -> Option<StorageCondition> {
         let (record, infos) = (self.layout_record(), self.inner.health.current_infos());

@@ -238,6 +238,9 @@ pub struct Config {
     #[arg(long, env = "TRITON_REPAIR_INTERVAL_SECONDS", default_value_t = 10, value_name = "SECONDS",
           value_parser = clap::value_parser!(u64).range(1..=24 * 3600))]
     pub repair_interval_seconds: u64,
+    /// How often all videos are compared with the storage to find lost files, in seconds. With 0, only a failed read finds them
+    #[arg(long, env = "TRITON_FILE_CHECK_SECONDS", default_value_t = 24 * 60 * 60, value_name = "SECONDS")]
+    pub file_check_seconds: u64,
     /// How often the service looks for blobs without metadata, in seconds
     #[arg(long, env = "TRITON_ORPHAN_INTERVAL_SECONDS", default_value_t = 6 * 60 * 60, value_name = "SECONDS",
           value_parser = clap::value_parser!(u64).range(1..))]
@@ -373,6 +376,7 @@ impl Config {
             replace_after: Some(replace_after).filter(|time| !time.is_zero()),
             replace_interval_min: replace_after.max(REPLACE_INTERVAL_MIN),
             rejoin_after: Some(Duration::from_secs(self.rejoin_empty_after_seconds)).filter(|time| !time.is_zero()),
+            file_check_interval: Some(Duration::from_secs(self.file_check_seconds)).filter(|time| !time.is_zero()),
             orphan_interval: Duration::from_secs(self.orphan_interval_seconds),
             orphan_age: Duration::from_secs(self.orphan_age_seconds),
             copy_bytes_per_second: NonZeroU64::new(self.rebalance_bytes_per_second),

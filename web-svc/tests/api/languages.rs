@@ -53,9 +53,14 @@ fn every_language_is_complete_in_a_release() {
 
 #[test]
 fn code_uses_exactly_the_english_keys() {
-    let paths = ["messages/mail/letters.rs", "messages/notices/texts.rs", "operation/https/routes/trust_page.rs"];
+    let paths = [
+        "messages/mail/letters.rs",
+        "messages/notices/texts.rs",
+        "operation/closing/closed_site.rs",
+        "operation/https/routes/trust_page.rs",
+    ];
     let code = paths.map(|path| read(&format!("src/{path}")).unwrap()).concat();
-    let is_key = |text: &&str| ["mail-", "notice-", "trust-"].iter().any(|start| text.starts_with(start));
+    let is_key = |text: &&str| ["closed-", "mail-", "notice-", "trust-"].iter().any(|start| text.starts_with(start));
     let mut used: BTreeSet<_> = code.split('"').filter(is_key).map(str::to_owned).collect();
     used.insert(TRUST_PAGE.to_owned());
     assert_eq!(used, shapes("en").into_keys().collect());

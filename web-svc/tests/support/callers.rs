@@ -69,6 +69,11 @@ impl Caller {
         serde_json::from_str(&text).unwrap_or_default()
     }
 
+    /// Ends the closure after a restore. The caller is an administrator, or the operator of a site without accounts.
+    pub(crate) async fn open_site(&self) {
+        self.send(Method::POST, "/api/v1/admin/opening", Value::Null, 200).await;
+    }
+
     pub(crate) async fn json(&self, path: &str) -> Value {
         let (status, text) = self.get(path).await;
         assert_eq!(status, 200, "{} {path}: {}", self.name, String::from_utf8_lossy(&text));

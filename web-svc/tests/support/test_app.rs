@@ -24,8 +24,15 @@ use web_svc::{
     service::{self, Running},
 };
 
-const DEFAULTS: [&str; 5] =
-    ["web-svc", "--speech-model=off", "--slides=off", "--x264-preset=ultrafast", "--log-format=json"];
+/// Several tests import videos without their files, which the check would find at some moment.
+const DEFAULTS: [&str; 6] = [
+    "web-svc",
+    "--speech-model=off",
+    "--slides=off",
+    "--x264-preset=ultrafast",
+    "--log-format=json",
+    "--file-check-seconds=0",
+];
 
 static LOG: OnceLock<File> = OnceLock::new();
 

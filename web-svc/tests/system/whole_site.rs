@@ -156,6 +156,7 @@ async fn answers_and_waiting_grades_survive_a_restore_and_a_move() {
 
     let (restored, moved) = tokio::join!(TestApp::start(NO_ENCODING), TestApp::start(NO_ENCODING));
     backups.run(&restored, "restore", 0);
+    Caller::anonymous(&restored.origin).sign_in("admin").await.open_site().await;
     let import = Caller::anonymous(&moved.origin).request(Method::POST, "/api/v1/admin/metadata?without_nodes=true");
     assert_eq!(import.header("content-type", "application/x-ndjson").body(export).send().await.unwrap().status(), 200);
     assert_same(&answers(&restored, &ids).await, &before, &[]);

@@ -10,7 +10,7 @@ use triton_api::{CollectionId, UserId, VideoId, rest::statistics::AttendancePage
 use triton_records::{CollectionRecord, RecordKey};
 use triton_testkit::WebService;
 
-use super::{NO_ENCODING, sign_up, video, write_records};
+use super::{WITHOUT_FILES, sign_up, video, write_records};
 use crate::{
     case_outcome::{Finding, Outcome},
     harness::Bench,
@@ -56,7 +56,7 @@ pub(crate) fn growth(bench: &Bench) -> anyhow::Result<Outcome> {
 
 impl Course {
     async fn start(people: usize) -> anyhow::Result<Self> {
-        let mut web = WebService::start(NO_ENCODING).await;
+        let mut web = WebService::start(WITHOUT_FILES).await;
         let (teacher, cookie, _) = sign_up(&web.origin).await?;
         let (id, since) = (CollectionId::generate(), Timestamp::now());
         let mut course = CollectionRecord::new(id, Some(teacher), Timestamp::now());

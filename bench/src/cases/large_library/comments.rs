@@ -9,7 +9,7 @@ use triton_api::{CollectionId, CommentId, UserId, VideoId, rest::comment::Commen
 use triton_records::{CommentRecord, DiscussionId, RecordKey};
 use triton_testkit::WebService;
 
-use super::{NO_ENCODING, sign_up, stored_bytes, video, write_records};
+use super::{WITHOUT_FILES, sign_up, stored_bytes, video, write_records};
 use crate::{
     case_outcome::{Finding, Outcome},
     harness::Bench,
@@ -26,7 +26,7 @@ const MIB: f64 = 1024.0 * 1024.0;
 
 pub(crate) fn pages(bench: &Bench) -> anyhow::Result<Outcome> {
     bench.runtime.block_on(async {
-        let mut web = WebService::start(NO_ENCODING).await;
+        let mut web = WebService::start(WITHOUT_FILES).await;
         let (_, cookie, _) = sign_up(&web.origin).await?;
         let (mut records, mut queries) = (Vec::new(), Vec::new());
         for count in [100, 10_000] {

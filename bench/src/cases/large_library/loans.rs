@@ -11,8 +11,8 @@ use triton_records::{CollectionRecord, EntriesRecord, RecordKey};
 use triton_testkit::WebService;
 
 use super::{
-    COLLECTIONS, NO_ENCODING, VIDEOS, add_person, collections, group, searched_words, sign_up, video, wait_until_idle,
-    write_records,
+    COLLECTIONS, VIDEOS, WITHOUT_FILES, add_person, collections, group, searched_words, sign_up, video,
+    wait_until_idle, write_records,
 };
 use crate::{
     case_outcome::{Finding, Outcome},
@@ -138,7 +138,7 @@ async fn ratio(rounds: u32, sides: [&Installation; 2], person: Person, (name, pa
 
 impl Installation {
     async fn start(loans: Loans) -> anyhow::Result<Self> {
-        let mut web = WebService::start(NO_ENCODING).await;
+        let mut web = WebService::start(WITHOUT_FILES).await;
         let (teacher, teachers_cookie, admin) = sign_up(&web.origin).await?;
         let groups = (1..=PUPIL_GROUPS).map(group).collect();
         let pupil = add_person(&web.origin, &admin, "pupil", "viewer", groups).await?.1;

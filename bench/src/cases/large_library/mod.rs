@@ -30,7 +30,7 @@ use super::{search_speed::percentiles, transcode::run};
 use crate::{
     case_outcome::{Finding, Outcome},
     harness::Bench,
-    library::speech,
+    library::{WITHOUT_FILES, speech},
     process_usage::{cpu_time, peak_resident_bytes, resident_bytes},
     spread::Spread,
 };
@@ -47,11 +47,10 @@ const ORIGINAL_BYTES: u64 = 5_000_000_000;
 const IDLE_SAMPLE: Duration = Duration::from_secs(3);
 const IDLE_DEADLINE: Duration = Duration::from_secs(15 * 60);
 const PASSWORD: &str = "a password for the benchmark";
-const NO_ENCODING: &[&str] = &["--transcode-slots", "0"];
 
 pub(super) fn lists(bench: &Bench) -> anyhow::Result<Outcome> {
     bench.runtime.block_on(async {
-        let mut web = WebService::start(NO_ENCODING).await;
+        let mut web = WebService::start(WITHOUT_FILES).await;
         let (person, cookie, _) = sign_up(&web.origin).await?;
         let collections = fill(&mut web, person).await?;
         wait_until_idle(&web).await?;
@@ -236,7 +235,7 @@ pub(super) fn zip(bench: &Bench) -> anyhow::Result<Outcome> {
     file.set_len(ORIGINAL_BYTES)?;
     let growth_bytes = bench.runtime.block_on(async {
         // The embedded node fills its cache from any read. That has a limit of its own.
-        let mut web = WebService::start(&[NO_ENCODING, &["--node-cache-bytes", "0"]].concat()).await;
+        let mut web = WebService::start(&[WITHOUT_FILES, &["--node-cache-bytes", "0"]].concat()).await;
         let ids = [web.upload(&original).await.id, web.upload(&original).await.id];
         // The peak of the uploads must not count.
         web.process.kill();

@@ -10,7 +10,7 @@ use triton_api::{BlobHash, CollectionId, PlatformId, UserId, VideoId};
 use triton_records::RecordKey;
 use triton_testkit::WebService;
 
-use super::{NO_ENCODING, PASSWORD, post, sign_up, stored_bytes, write_records};
+use super::{PASSWORD, WITHOUT_FILES, post, sign_up, stored_bytes, write_records};
 use crate::{
     case_outcome::{Finding, Outcome},
     harness::Bench,
@@ -109,7 +109,7 @@ pub(crate) fn space(bench: &Bench) -> anyhow::Result<Outcome> {
 
 impl Site {
     async fn start(people: u32) -> anyhow::Result<Self> {
-        let mut web = WebService::start(NO_ENCODING).await;
+        let mut web = WebService::start(WITHOUT_FILES).await;
         let (_, teacher, admin) = sign_up(&web.origin).await?;
         write_records(&mut web, (0..people).flat_map(student)).await?;
         let new = json!({"title": "Algebra", "shared_with": {"users": [user_name(CLASSES)], "groups": ["year 1"]},

@@ -10,7 +10,7 @@ use triton_api::{UserId, VideoId};
 use triton_records::{ChannelRecord, Handle, HandleRecord, RecordKey};
 use triton_testkit::WebService;
 
-use super::{NO_ENCODING, people::student, sign_up, wait_until_idle, write_records};
+use super::{WITHOUT_FILES, people::student, sign_up, wait_until_idle, write_records};
 use crate::{
     case_outcome::{Finding, Outcome},
     harness::Bench,
@@ -76,7 +76,7 @@ pub(crate) fn growth(bench: &Bench) -> anyhow::Result<Outcome> {
 
 impl Site {
     async fn start(count: u32) -> anyhow::Result<Self> {
-        let mut web = WebService::start(NO_ENCODING).await;
+        let mut web = WebService::start(WITHOUT_FILES).await;
         let (_, _, admin) = sign_up(&web.origin).await?;
         let videos: Vec<VideoId> = (0..count).map(|_| VideoId::generate()).collect();
         let mut records = Vec::new();

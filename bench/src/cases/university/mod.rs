@@ -60,7 +60,7 @@ async fn measure(percent: u32) -> anyhow::Result<Cost> {
     let (dir, listen) = (tempfile::tempdir()?, format!("127.0.0.1:{}", free_port()));
     let web = Program::ours("web-svc", dir.path().join("log"))
         .args(["--metadata", &etcd.url(), "--listen", &listen, "--node-listen", &format!("127.0.0.1:{}", free_port())])
-        .arg("--data-dir")
+        .args(["--file-check-seconds=0", "--data-dir"])
         .arg(dir.path().join("data"));
     let began = Instant::now();
     let mut web = web.start();

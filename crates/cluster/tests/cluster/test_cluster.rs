@@ -146,6 +146,7 @@ pub(crate) fn default_settings() -> ClusterSettings {
         replace_after: Some(Duration::from_secs(900)),
         replace_interval_min: Duration::from_secs(900),
         rejoin_after: None,
+        file_check_interval: None,
         orphan_interval: Duration::from_secs(6 * 60 * 60),
         orphan_age: Duration::from_secs(24 * 60 * 60),
         copy_bytes_per_second: None,

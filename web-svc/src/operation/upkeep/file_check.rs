@@ -24,8 +24,6 @@ use triton_records::RecordKey;
 use crate::library::{Library, videos::lifecycle::losses};
 
 const ROUND_INTERVAL: Duration = Duration::from_secs(5);
-/// The time between two comparisons of all videos with the storage, unless its condition changes.
-const COMPARISON_INTERVAL: Duration = Duration::from_secs(24 * 60 * 60);
 /// After a comparison, the storage gets this many times its duration to rest.
 const REST_FACTOR: u32 = 10;
 /// The number of videos with lost files for which one round asks again.
@@ -76,9 +74,9 @@ impl FileCheck {
     }
 
     async fn round(&mut self) -> Result<(), ApiError> {
+        let Some(interval) = self.cluster.file_check_interval() else { return self.recheck().await };
         let Some(condition) = self.cluster.storage_condition() else { return self.recheck().await };
-        let is_known =
-            self.compared.as_ref().is_some_and(|(known, at)| *known == condition && at.elapsed() < COMPARISON_INTERVAL);
+        let is_known = self.compared.as_ref().is_some_and(|(known, at)| *known == condition && at.elapsed() < interval);
         if is_known || Instant::now() < self.rests_until {
             return self.recheck().await;
         }

@@ -344,6 +344,7 @@ async fn tritonctl_finishes_a_run_that_was_restored_from_a_backup() {
     backups.run(&school.web, "restore", 0);
 
     run(&school.web, &login, "");
+    run(&school.web, "site open", "");
     run(&school.web, "year status", "3 of 5 steps");
     run(&school.web, "year continue --json", "\"steps_done\":5");
     run(&school.web, &end, "Plan 1 finished");

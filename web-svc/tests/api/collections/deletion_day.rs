@@ -87,7 +87,9 @@ async fn restores_keep_loans_and_ends_and_a_passed_day_waits_for_the_owner() {
     import(&Caller::anonymous(&imported.origin)).await;
     import(&Caller::anonymous(&imported.origin).sign_in("admin").await).await;
     backups.run(&restored, "restore", 0);
+    Caller::anonymous(&restored.origin).sign_in("admin").await.open_site().await;
     school.web.restart_with(&format!("--metadata=sqlite:{}", copy.display())).await;
+    Caller::anonymous(&school.web.origin).sign_in("admin").await.open_site().await;
 
     let mut owners = Vec::new();
     for web in [&imported, &restored, &school.web] {

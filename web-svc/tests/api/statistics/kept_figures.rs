@@ -69,6 +69,7 @@ async fn statistics_attendance_and_comments_survive_a_restore_and_an_import_and_
     backups.variables.clear();
     let (restored, imported) = tokio::join!(TestApp::start(&[]), TestApp::start(&[]));
     backups.run(&restored, "restore", 0);
+    Caller::anonymous(&restored.origin).sign_in("admin").await.open_site().await;
     let import = Caller::anonymous(&imported.origin).request(Method::POST, "/api/v1/admin/metadata?without_nodes=true");
     let import = import.header("content-type", "application/x-ndjson").body(course.export().await);
     assert_eq!(import.send().await.unwrap().status(), 200);

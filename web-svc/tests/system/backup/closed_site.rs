@@ -103,7 +103,7 @@ async fn older_catalog_keeps_everybody_but_administrators_out_until_one_opens_th
     assert!(from < until, "{finding}");
     web.restart().await;
     assert!(is_refused(&people.anonymous, &video).await, "a restart opens nothing");
-    admin.send(Method::POST, OPENING, Value::Null, 200).await;
+    admin.open_site().await;
     web.restart().await;
     assert_eq!(people.anonymous.get(&segment).await.0, 200);
 }
@@ -116,7 +116,7 @@ async fn tokens_of_administrators_count_only_if_none_was_revoked_in_the_gap() {
     let saved = save_catalog(&mut web).await;
     people.owner.add_collection(json!({"title": "Later"})).await;
     put_back(&mut web, &saved).await;
-    token.send(Method::POST, OPENING, Value::Null, 200).await;
+    token.open_site().await;
 
     let saved = save_catalog(&mut web).await;
     token.send(Method::DELETE, &path, Value::Null, 204).await;
@@ -125,7 +125,7 @@ async fn tokens_of_administrators_count_only_if_none_was_revoked_in_the_gap() {
     token.send(Method::POST, OPENING, Value::Null, 503).await;
     token.send(Method::PATCH, "/api/v1/site", json!({"default_visibility": "public"}), 503).await;
     let (new_token, _) = with_token(&people.anonymous.sign_in("admin").await).await;
-    new_token.send(Method::POST, OPENING, Value::Null, 200).await;
+    new_token.open_site().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -175,7 +175,7 @@ async fn restored_backup_is_closed_even_for_the_tokens_of_administrators() {
     assert!(backups.run(&new, "restore", 0).contains("tritonctl site open"));
     let (anybody, video) = (people.anonymous.at(&new.origin), format!("/api/v1/videos/{id}"));
     assert!(is_refused(&anybody, &video).await && is_refused(&token.at(&new.origin), &video).await);
-    anybody.sign_in("admin").await.send(Method::POST, OPENING, Value::Null, 200).await;
+    anybody.sign_in("admin").await.open_site().await;
     assert_eq!(anybody.get(&video).await.0, 200);
 }
 

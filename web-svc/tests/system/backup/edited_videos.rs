@@ -147,6 +147,7 @@ async fn video_with_an_uncertain_edit_is_withheld_until_its_release() {
     make_a_copy(&mut web).await;
     caller.send(Method::PUT, &format!("{path}/cuts"), json!({"keep": [{"start_ms": 1000, "end_ms": 4000}]}), 202).await;
     assert!(recover(&mut web, true).await.contains(&format!("release it at /v/{id}")));
+    caller.open_site().await;
     assert_eq!(visitor.status(Method::GET, &public).await, 404);
     assert_eq!(caller.json(&path).await["notices"][0]["kind"], "recovered");
     let released = caller.send(Method::PATCH, &path, json!({"released": true}), 200).await;

@@ -120,12 +120,13 @@ async fn damaged_catalog_is_kept_and_replaced_by_its_copy() {
 
     let output = run(&web, &["recover"], 0);
     let today = Timestamp::now().strftime("its copy of %Y-").to_string();
-    assert!(output.contains(&today) && output.contains("revocations") && output.contains("2 originals"), "{output}");
+    assert!(output.contains(&today) && output.contains("site open") && output.contains("2 originals"), "{output}");
     assert!(files_named(&web, "/catalog-replaced-").iter().any(|file| fs::read(file).unwrap() == damaged));
     web.restart().await;
+    let admin = anonymous.sign_in("admin").await;
+    admin.open_site().await;
     assert_eq!(owner.status(Method::GET, "/api/v1/tokens").await, 401);
     assert_eq!(web.client().video(known.parse().unwrap()).await.unwrap().state, VideoState::Ready);
-    let admin = anonymous.sign_in("admin").await;
     assert_eq!(admin.status(Method::GET, &format!("/api/v1/videos/{deleted}")).await, 404);
     for id in [&newer, &resumed] {
         let video = format!("/api/v1/videos/{id}");

@@ -55,6 +55,7 @@ async fn round_trip(backups: &mut Backups) {
     backups.variables.push(("TRITON_CLUSTER_SECRET", SECRET.to_owned()));
     assert!(backups.run(&new, "restore 1", 0).contains("Restored 2 videos and 4 people."));
     let anonymous = Caller::anonymous(&new.origin);
+    anonymous.sign_in("admin").await.open_site().await;
     assert_eq!(people.owner.at(&new.origin).status(Method::GET, "/api/v1/tokens").await, 401, "sessions end");
     assert_eq!(anonymous.status(Method::POST, "/api/v1/videos").await, 401);
     let admin = anonymous.with("token", "authorization", format!("Bearer {token}"));
@@ -88,6 +89,7 @@ async fn learning_platforms_keep_their_courses_people_and_our_key() {
     let new = WebService::start_with(NO_ENCODING, |web| web.env("TRITON_CLUSTER_SECRET", SECRET)).await;
     backups.variables.push(("TRITON_CLUSTER_SECRET", SECRET.to_owned()));
     backups.run(&new, "restore", 0);
+    Caller::anonymous(&new.origin).sign_in("admin").await.open_site().await;
     assert_eq!(new.text("/lti/jwks").await, keys);
     platform.add_tool(&new.origin);
     let after = Launched::by(&platform, &visit).await;

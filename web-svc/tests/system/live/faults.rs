@@ -86,6 +86,7 @@ async fn broadcast_is_recovered_without_any_catalog_and_backed_up() {
     }
     assert!(run_web_svc(&web, &["recover"], 0).contains("1 original"));
     web.restart().await;
+    web.client().open_site().await.unwrap();
     let video = room.ready(&path).await;
     assert_eq!(video["visibility"], "private");
 
@@ -93,6 +94,7 @@ async fn broadcast_is_recovered_without_any_catalog_and_backed_up() {
     backups.run(&web, "create --take-over", 0);
     let new = WebService::start(&[RTMP]).await;
     backups.run(&new, "restore", 0);
+    new.client().open_site().await.unwrap();
     room.owner = room.owner.at(&new.origin);
     let mut frames = room.frames(&room.ready(&path).await, "144p").await;
     frames.dedup();

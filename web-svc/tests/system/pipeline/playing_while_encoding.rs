@@ -1,7 +1,7 @@
 //! Playback of the ladder while it is still being transcoded.
 
 use triton_api::rest::video::{FailureCause, Video, VideoState};
-use triton_records::VideoRecord;
+use triton_records::{Media, VideoRecord};
 use triton_testkit::{PausableProgram, WebService, clips, eventually};
 
 use crate::{READY_DEADLINE, support::hls_viewer::Viewer};
@@ -128,8 +128,8 @@ async fn failed_transcoding_removes_published_segments() {
     eventually(READY_DEADLINE, || async { now().await.state == VideoState::Failed }).await;
     let failed = now().await;
     assert!(!failed.playable, "{failed:?}");
-    assert_eq!(failed.cause, Some(FailureCause::Server));
-    assert!(failed.reason.is_some_and(|reason| reason.contains("could not be processed")));
+    assert_eq!(failed.cause, Some(FailureCause::File));
+    assert_eq!(failed.reason.as_deref(), Some(Media::LOST_ORIGINAL));
     let manifest = reqwest::get(format!("{}/media/{}/manifest.mpd", web.origin, started.id)).await.unwrap();
     assert_eq!(manifest.status(), 404);
     web.tidy_until(|| async { web.node().info().await.unwrap().blobs == 0 }).await;

@@ -103,7 +103,9 @@ async fn upgraded_cluster_exports_and_packs_its_records_while_it_serves() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn packed_positions_change_move_and_can_be_forgotten() {
-    let (here, there) = (WebService::start(&AT_ONCE).await, WebService::start(&AT_ONCE).await);
+    let here = WebService::start(&AT_ONCE).await;
+    // The import brings no files.
+    let there = WebService::start(&[AT_ONCE[0], AT_ONCE[1], "--file-check-seconds=0"]).await;
     let (moved, local) = tokio::join!(finished_video(&here), finished_video(&there));
     for position_ms in [3000, 2000] {
         watch(&here, moved, position_ms).await;

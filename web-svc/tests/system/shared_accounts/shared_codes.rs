@@ -72,6 +72,8 @@ async fn second_factor_counts_at_all_web_services_and_survives_a_restore() {
     let new = WebService::start_with(NO_ENCODING, |web| web.env("TRITON_CLUSTER_SECRET", SECRET)).await;
     backups.variables.push(("TRITON_CLUSTER_SECRET", SECRET.to_owned()));
     backups.run(&new, "restore", 0);
+    let (succeeded, text) = tritonctl(&new, Some(SECRET), "site open");
+    assert!(succeeded, "{text}");
     let visitor = Caller::anonymous(&new.origin);
     for (code, status) in [("", 401), (used, 401), (unused, 200)] {
         of_admin.sign_in(&visitor, code, status).await;

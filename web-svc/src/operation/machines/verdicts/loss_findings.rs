@@ -15,7 +15,7 @@ pub(super) fn closed_site(gap: Gap) -> Finding {
     };
     let advice = format!(
         "The changes{}{} are undone, so people, tokens, links and videos that were removed or made private then are back. \
-         Remove them again, then run `tritonctl site open`. Until then, only administrators get in.",
+         A backup also undoes cuts. Remove them again, then run `tritonctl site open`. Until then, only administrators get in.",
         gap.from.map_or_else(|| " after the restored copy".to_owned(), |_| time("from", gap.from)),
         time("until", gap.until)
     );
