@@ -115,7 +115,11 @@ class Programs:
         secret.write_text(os.urandom(32).hex())
         operator = {"TRITON_CLUSTER_SECRET_FILE": str(secret)}
         with self.web("restored", *args, env={**operator, **(env or {})}) as client:
-            for command in (["backup", "verify", "backup", *options], ["backup", "restore", "backup", *options], ["site", "open"]):
+            for command in (
+                ["backup", "verify", "backup", *options],
+                ["backup", "restore", "backup", *options],
+                ["site", "open"],
+            ):
                 output_of(self.tritonctl(client, *command, env=operator))
             yield client
 

@@ -44,7 +44,16 @@
     'lost-original': m.watch_notice_lost_original,
     'lost-addition': m.watch_notice_lost_addition,
   };
-  const WARNINGS = ['location', 'password-bypassed', 'recovered', 'failed-edit', 'missed-file', 'stopped', 'lost-original', 'lost-addition'];
+  const WARNINGS = [
+    'location',
+    'password-bypassed',
+    'recovered',
+    'failed-edit',
+    'missed-file',
+    'stopped',
+    'lost-original',
+    'lost-addition',
+  ];
 
   const attempt = new Attempt();
   let latest = $derived(video);
