@@ -4,7 +4,6 @@ use std::{sync::Arc, time::Duration};
 
 use anyhow::Context as _;
 use bytes::Bytes;
-use reqwest::multipart::Form;
 use tokio::time::sleep;
 use triton_api::{VideoId, rest::video::VideoState};
 use triton_testkit::clips;
@@ -32,9 +31,9 @@ pub(crate) async fn upload_archive(run: &VideoRun) -> anyhow::Result<Vec<VideoId
     let mut ids = Vec::new();
     for (name, input, options) in CLIPS {
         let file = tokio::task::block_in_place(|| clip(name, input, options))?;
-        let form = Form::new().text("title", name).text("encode", "when-watched");
-        let UploadOutcome::Acknowledged(id) = post_with(&run.http, run.origin(0), form, file).await else {
-            anyhow::bail!("the upload of {name} has failed");
+        let outcome = post_with(&run.http, run.origin(0), "?encode=when-watched", name, file).await;
+        let UploadOutcome::Acknowledged(id) = outcome else {
+            anyhow::bail!("the upload of {name} has failed: {outcome:?}");
         };
         for web in 0..run.fleet.webs.len() {
             while !run.web(web).video(id).await.is_ok_and(|video| video.state == VideoState::Ready) {

@@ -34,13 +34,20 @@ pub(crate) enum UploadOutcome {
 
 /// Sends a file in a multipart form.
 pub(crate) async fn post(http: &reqwest::Client, origin: &str, title: &str, file: Bytes) -> UploadOutcome {
-    post_with(http, origin, Form::new().text("title", title.to_owned()), file).await
+    post_with(http, origin, "", title, file).await
 }
 
-/// Like [`post`], after the fields of `form`.
-pub(crate) async fn post_with(http: &reqwest::Client, origin: &str, form: Form, file: Bytes) -> UploadOutcome {
-    let form = form.text("visibility", "public").part("file", Part::stream(file).file_name("clip.mp4"));
-    let sent = http.post(format!("{origin}{}", route::VIDEOS)).timeout(TIMEOUT).multipart(form).send().await;
+/// Like [`post`], with a query that begins with `?`.
+pub(crate) async fn post_with(
+    http: &reqwest::Client,
+    origin: &str,
+    query: &str,
+    title: &str,
+    file: Bytes,
+) -> UploadOutcome {
+    let form = Form::new().text("title", title.to_owned()).text("visibility", "public");
+    let form = form.part("file", Part::stream(file).file_name("clip.mp4"));
+    let sent = http.post(format!("{origin}{}{query}", route::VIDEOS)).timeout(TIMEOUT).multipart(form).send().await;
     let Ok(response) = sent else { return UploadOutcome::Unknown };
     if response.status() != StatusCode::ACCEPTED {
         return classify_failure(response).await;
