@@ -6,11 +6,12 @@
 use std::{fs::File, ops::Deref, os::unix::fs::FileExt as _, sync::OnceLock, time::Duration};
 
 use clap::{CommandFactory as _, FromArgMatches as _};
+use futures_util::TryStreamExt as _;
 use jiff::Timestamp;
 use serde_json::Value;
 use tokio::runtime::{Builder, Runtime};
 use tokio_util::task::AbortOnDropHandle;
-use triton_api::NodeUrl;
+use triton_api::{BlobHash, BlobKey, Epoch, NodeUrl};
 use triton_http::{
     Clock,
     monitoring::{metrics, telemetry},
@@ -124,6 +125,29 @@ impl TestApp {
             .commit(Change::new().put_imported(key, Expect::Anything, &value).unwrap())
             .await
             .unwrap();
+    }
+
+    /// All blobs of its storage node.
+    pub(crate) async fn blobs(&self) -> Vec<(BlobKey, Vec<u8>)> {
+        let (node, mut blobs) = (self.node(), Vec::new());
+        for digest in node.partitions().await.unwrap().into_iter().filter(|digest| digest.blobs > 0) {
+            let entries = node.inventory(digest.partition, None).await.unwrap().items;
+            for entry in entries.into_iter().filter(|entry| !entry.deleted) {
+                let pieces: Vec<_> =
+                    node.get(&entry.key, None).await.unwrap().into_stream().try_collect().await.unwrap();
+                blobs.push((entry.key, pieces.concat()));
+            }
+        }
+        blobs
+    }
+
+    pub(crate) async fn put_blobs(&self, blobs: Vec<(BlobKey, Vec<u8>)>) {
+        let node = self.node();
+        // The node refuses the first request of a client to name its secret. It would close the connection of one with a body.
+        node.info().await.unwrap();
+        for (key, content) in blobs {
+            node.put(&key, BlobHash::of(&content), content.into(), Epoch::new(1)).await.unwrap();
+        }
     }
 
     /// Ignores the variables of the developer's shell.

@@ -1,10 +1,9 @@
 //! Ready videos without a run of ffmpeg: copies of the records and blobs that the real pipeline has made once.
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
-use futures_util::TryStreamExt as _;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use triton_api::{BlobHash, Epoch, VideoId};
+use triton_api::VideoId;
 use triton_metadata::journal::{Change, Expect};
 use triton_records::RecordKey;
 use triton_testkit::clips;
@@ -69,17 +68,14 @@ impl<'a> VideoBuilder<'a> {
         if let Some(owner) = self.owner {
             self.fields.push(("access", json!({"owner": owner.json("/api/v1/session").await["user"]["id"]})));
         }
-        let (id, node) = (VideoId::generate(), self.app.node());
+        let id = VideoId::generate();
         let seconds = self.seconds;
         let text = templates::cached(&format!("ready-video-{seconds}.json"), || encode_template(seconds)).await;
         let text = text.replace(ID, &id.to_string());
         let template: Template = serde_json::from_str(&text).unwrap();
-        // The node refuses the first request of a client to name its secret. It would close the connection of one with a body.
-        node.info().await.unwrap();
-        for (key, content) in template.blobs {
-            let content = STANDARD.decode(content).unwrap();
-            node.put(&key.parse().unwrap(), BlobHash::of(&content), content.into(), Epoch::new(1)).await.unwrap();
-        }
+        let blobs =
+            template.blobs.iter().map(|(key, content)| (key.parse().unwrap(), STANDARD.decode(content).unwrap()));
+        self.app.put_blobs(blobs.collect()).await;
         let mut change = Change::new();
         for (key, mut record) in template.records {
             let key = RecordKey::from_stored(key);
@@ -109,18 +105,12 @@ async fn encode_template(seconds: u32) -> String {
     let (app, dir) = (TestApp::start(&[]).await, tempfile::tempdir().unwrap());
     let id = app.upload(&clips::clip(dir.path(), "clip.mp4", seconds, "160x90")).await.id;
     app.ready(id, READY_DEADLINE).await;
-    let (mut template, node) = (Template::default(), app.node());
+    let mut template = Template::default();
     for prefix in ["plan/", "track/", "video/"] {
         let records = app.running().store().list::<Value>(prefix, 100).await.unwrap();
         assert!(!records.is_empty(), "a ready video has no record {prefix}");
         template.records.extend(records.into_iter().map(|(key, stored)| (key.to_string(), stored.value)));
     }
-    for digest in node.partitions().await.unwrap().into_iter().filter(|digest| digest.blobs > 0) {
-        let entries = node.inventory(digest.partition, None).await.unwrap().items;
-        for entry in entries.into_iter().filter(|entry| !entry.deleted) {
-            let pieces: Vec<_> = node.get(&entry.key, None).await.unwrap().into_stream().try_collect().await.unwrap();
-            template.blobs.push((entry.key.to_string(), STANDARD.encode(pieces.concat())));
-        }
-    }
+    template.blobs.extend(app.blobs().await.iter().map(|(key, content)| (key.to_string(), STANDARD.encode(content))));
     serde_json::to_string(&template).unwrap().replace(&id.to_string(), ID)
 }

@@ -29,8 +29,8 @@ const NOT_COMPARED: [&str; 10] = [
     "/export",
     "/waveform",
 ];
-/// An export has no secret with which somebody could sign in. This test moves no blobs, so no files can be compared.
-const NOT_MOVED: [&str; 3] = ["/tokens", "/invitations", "/duplicates"];
+/// An export has no secret with which somebody could sign in.
+const NOT_MOVED: [&str; 2] = ["/tokens", "/invitations"];
 
 /// The answers by their caller and their path.
 type Answers = BTreeMap<(&'static str, String), String>;
@@ -151,12 +151,14 @@ async fn answers_and_waiting_grades_survive_a_restore_and_a_move() {
     backups.run(&school.web, "create --renditions", 0);
     backups.variables.clear();
     let export = admin.get("/api/v1/admin/metadata?people=true&positions=true").await.1;
+    let blobs = school.web.blobs().await;
     drop(school);
     platform.fail_scores(0);
 
     let (restored, moved) = tokio::join!(TestApp::start(NO_ENCODING), TestApp::start(NO_ENCODING));
     backups.run(&restored, "restore", 0);
     Caller::anonymous(&restored.origin).sign_in("admin").await.open_site().await;
+    moved.put_blobs(blobs).await;
     let import = Caller::anonymous(&moved.origin).request(Method::POST, "/api/v1/admin/metadata?without_nodes=true");
     assert_eq!(import.header("content-type", "application/x-ndjson").body(export).send().await.unwrap().status(), 200);
     assert_same(&answers(&restored, &ids).await, &before, &[]);

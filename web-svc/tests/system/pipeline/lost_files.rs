@@ -28,7 +28,7 @@ async fn lose(web: &mut TestApp, part: &str) -> Vec<(PathBuf, Vec<u8>)> {
     for file in files {
         fs::remove_file(file).unwrap();
     }
-    web.restart().await;
+    web.restart_with("--file-check-seconds=86400").await;
     lost
 }
 
