@@ -4,6 +4,8 @@ import type { Plugin, Rolldown } from 'vite';
 
 /** Every visit of a video loads these components. */
 const WATCH_PAGE = /\/(Watch|Player|SidePanel)\.svelte$/;
+/** The home page loads the common file, too, and has no room for these. */
+const NOT_FOR_HOME = /api\/library\/captions-and-poster\./;
 /** These modules import all messages. */
 const MESSAGE_INDEX = /paraglide/;
 /** A text with this many users would otherwise become a tiny file that many pages request. */
@@ -34,6 +36,7 @@ export const GROUPS: Rolldown.CodeSplittingGroup[] = [
 /** The watch page loads the common file, so texts and requests that only other pages need stay with those pages. */
 function isCommon(id: string, graph: Rolldown.ChunkingContext): boolean {
   if (/lucide|components\//.test(id)) return true;
+  if (NOT_FOR_HOME.test(id)) return false;
   const importersOf = (module: string): string[] => graph.getModuleInfo(module)?.importers.filter((one) => !MESSAGE_INDEX.test(one)) ?? [];
   const users = new Set(importersOf(id));
   if (id.includes('paraglide') && (users.size === 0 || users.size >= POPULAR_IMPORTERS_MIN)) return true;

@@ -131,7 +131,8 @@ pub(crate) async fn run(session: &Session, command: EditCommand) -> Result<(), F
     if set.title.is_some() && command.ids.len() > 1 {
         return Err(Failure::Usage("--title works with a single video.".to_owned()));
     }
-    let mut changed = session.client.edit_videos(&SelectionPatch { ids: command.ids, set, dry_run: false }).await?;
+    let mut changed =
+        session.client.edit_videos(&SelectionPatch { ids: command.ids, set, if_match: None, dry_run: false }).await?;
     if !changed.more_visible.is_empty() {
         let count = counted(changed.more_visible.len(), "video");
         let finding = format!("{count} can be watched by more people than the collection.");
@@ -163,7 +164,7 @@ fn is_confirmed(session: &Session, finding: &str) -> Result<bool, Failure> {
 async fn make_private(session: &Session, changed: &mut ChangedVideos) -> Result<(), Failure> {
     let (visibility, shared_with) = (Some(Visibility::Private), Some(SharedWith::default()));
     let set = VideoPatch { visibility, shared_with, ..VideoPatch::default() };
-    let patch = SelectionPatch { ids: std::mem::take(&mut changed.more_visible), set, dry_run: false };
+    let patch = SelectionPatch { ids: std::mem::take(&mut changed.more_visible), set, if_match: None, dry_run: false };
     for private in session.client.edit_videos(&patch).await?.items {
         if let Some(video) = changed.items.iter_mut().find(|video| video.id == private.id) {
             *video = private;

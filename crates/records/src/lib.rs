@@ -8,6 +8,7 @@ pub mod api_view;
 pub mod audience;
 mod channel_record;
 mod collections;
+mod entity_tags;
 mod guarded_key;
 mod jobs;
 mod messages;

@@ -97,7 +97,7 @@ async fn answers(web: &TestApp, ids: &[(&str, String)]) -> Answers {
         for path in &paths {
             let (status, body) = caller.get(path).await;
             let body = if status.is_success() {
-                without_version(&String::from_utf8_lossy(&body)).replace(&web.origin, "")
+                String::from_utf8_lossy(&body).replace(&web.origin, "")
             } else {
                 String::new()
             };
@@ -105,13 +105,6 @@ async fn answers(web: &TestApp, ids: &[(&str, String)]) -> Answers {
         }
     }
     answers
-}
-
-/// Like the header, the field `etag` of a video counts the commits of one installation.
-fn without_version(text: &str) -> String {
-    let Ok(Value::Object(mut fields)) = serde_json::from_str(text) else { return text.to_owned() };
-    fields.remove("etag");
-    Value::Object(fields).to_string()
 }
 
 fn without_grants(text: &str) -> String {

@@ -211,7 +211,7 @@ impl Transfer<'_> {
     async fn move_in(&self, collection: CollectionId, videos: &[VideoId]) -> Result<(), StepError> {
         for ids in videos.chunks(SELECTION_MAX) {
             let set = VideoPatch { collection: Some(Some(collection)), ..VideoPatch::default() };
-            let patch = SelectionPatch { ids: ids.to_vec(), set, dry_run: false };
+            let patch = SelectionPatch { ids: ids.to_vec(), set, if_match: None, dry_run: false };
             self.patiently(async || self.session.client.edit_videos(&patch).await).await?;
         }
         Ok(())

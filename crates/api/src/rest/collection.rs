@@ -68,6 +68,9 @@ pub enum CollectionOrder {
 pub struct Collection {
     /// The id.
     pub id: CollectionId,
+    /// The value for `If-Match`. Only those who manage the collection get it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub etag: Option<String>,
     /// The title.
     pub title: String,
     /// The description.

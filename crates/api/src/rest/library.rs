@@ -94,6 +94,10 @@ pub struct SelectionPatch {
     /// The change.
     #[serde(deserialize_with = "json_object::required")]
     pub set: VideoPatch,
+    /// The `etag` of each video. If one of them has another by now, the answer is 412.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_items = 1000)]
+    pub if_match: Option<Vec<String>>,
     /// Only check the change, and return `more_visible`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub dry_run: bool,

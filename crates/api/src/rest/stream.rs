@@ -43,6 +43,9 @@ pub const STREAM_LINKS_MAX: usize = 20;
 pub struct Stream {
     /// The id, which is not secret.
     pub id: StreamId,
+    /// The value for `If-Match`. Only those who manage the stream get it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub etag: Option<String>,
     /// The title.
     pub title: String,
     /// The audience of its page and of its next broadcasts.

@@ -72,6 +72,9 @@ pub struct VideoRecord {
     /// The time of the recording.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recorded_at: Option<Timestamp>,
+    /// True if somebody has edited that time. Otherwise, it comes from the file.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_time_chosen: bool,
     /// The time until which it is withheld.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub available_from: Option<Timestamp>,
@@ -336,6 +339,7 @@ impl VideoRecord {
             loans: Vec::new(),
             tags: Vec::new(),
             recorded_at: None,
+            is_time_chosen: false,
             available_from: None,
             available_until: None,
             hand_in: None,

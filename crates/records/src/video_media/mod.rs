@@ -118,7 +118,7 @@ pub struct Media {
     pub slides_hidden: bool,
     /// The name of the poster that somebody chose. Without one, viewers see the poster of the generation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    chosen_poster: Option<String>,
+    pub(crate) chosen_poster: Option<String>,
     /// The time at which it was deleted. It can be restored until the janitor removes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deleted_at: Option<Timestamp>,

@@ -1,4 +1,4 @@
-//! `ETag` and `If-Match` (RFC 9110): clients name the version of a video or of captions that they want to change.
+//! `ETag` and `If-Match` (RFC 9110): clients name the version of a record that they want to change.
 
 use axum::{
     extract::FromRequestParts,
@@ -8,60 +8,70 @@ use axum_extra::{
     TypedHeader,
     headers::{ETag, IfMatch},
 };
-use http::{header::IF_MATCH, request::Parts};
+use http::{
+    header::{ETAG, IF_MATCH},
+    request::Parts,
+};
 use triton_api::{ProblemType, rest::video::Video};
 use triton_http::{ApiError, request::extract::Json};
+use triton_records::VideoRecord;
+use utoipa::{
+    IntoParams, PartialSchema as _,
+    openapi::path::{Parameter, ParameterBuilder, ParameterIn},
+};
 
-use triton_metadata::journal::Revision;
+/// A video whose `etag` is also in the header.
+pub(crate) struct Tagged(Video);
 
-/// The strong tag of a record: the revision of its last change.
-fn tag(revision: Revision) -> ETag {
-    quoted(revision).parse().expect("a number in quotes is a tag")
-}
-
-fn quoted(revision: Revision) -> String {
-    format!("\"{revision}\"")
-}
-
-/// A video with the tag of its record. Clients can send the tag in `If-Match` with a later change.
-pub(crate) struct Tagged {
-    pub(crate) video: Video,
-    pub(crate) revision: Revision,
+impl Tagged {
+    pub(crate) fn new(video: Video, record: &VideoRecord) -> Self {
+        Self(Video { etag: Some(record.etag()), ..video })
+    }
 }
 
 impl IntoResponse for Tagged {
     fn into_response(self) -> Response {
-        let video = Video { etag: Some(quoted(self.revision)), ..self.video };
-        (TypedHeader(tag(self.revision)), Json(video)).into_response()
+        (self.0.etag.clone().map(|tag| [(ETAG, tag)]), Json(self.0)).into_response()
     }
 }
 
 /// The states to which a change applies. Without `If-Match`, it applies to any state.
+#[derive(Debug, Default)]
 pub struct Precondition(Option<IfMatch>);
 
 impl Precondition {
-    /// Returns an error if the change does not apply to this revision.
-    pub fn check(&self, revision: Revision) -> Result<(), ApiError> {
-        match &self.0 {
-            Some(expected) if !expected.precondition_passes(&tag(revision)) => Err(ApiError::new(
-                ProblemType::PreconditionFailed,
-                "The video has a newer version. Get it again, and repeat the change with the new ETag in If-Match.",
-            )),
-            _ => Ok(()),
-        }
+    /// Returns an error if the change does not apply to the record with this tag.
+    pub fn check(&self, tag: &str) -> Result<(), ApiError> {
+        if self.accepts(Some(tag)) { Ok(()) } else { Err(outdated()) }
     }
 
     /// Returns an error if the change does not apply to the captions with this tag, or to absent ones.
     pub(crate) fn check_captions(&self, tag: Option<String>) -> Result<(), ApiError> {
-        let tag = tag.and_then(|tag| tag.parse::<ETag>().ok());
-        match &self.0 {
-            Some(expected) if !tag.is_some_and(|tag| expected.precondition_passes(&tag)) => Err(ApiError::new(
-                ProblemType::PreconditionFailed,
-                "The captions have changed, or were deleted. Get them again, and repeat the change with the new ETag in \
-                 If-Match.",
-            )),
-            _ => Ok(()),
+        if self.accepts(tag) {
+            return Ok(());
         }
+        let detail = "The captions have changed, or were deleted. Get them again, and repeat the change with the new ETag in If-Match.";
+        Err(ApiError::new(ProblemType::PreconditionFailed, detail))
+    }
+
+    fn accepts(&self, tag: Option<impl AsRef<str>>) -> bool {
+        let Some(expected) = &self.0 else { return true };
+        tag.and_then(|tag| tag.as_ref().parse::<ETag>().ok()).is_some_and(|tag| expected.precondition_passes(&tag))
+    }
+}
+
+/// The refusal of a change that was meant for an earlier state.
+pub(crate) fn outdated() -> ApiError {
+    let detail = "There is a newer version. Get it, and repeat the change with its ETag in If-Match.";
+    ApiError::new(ProblemType::PreconditionFailed, detail)
+}
+
+impl IntoParams for Precondition {
+    fn into_params(_: impl Fn() -> Option<ParameterIn>) -> Vec<Parameter> {
+        let description =
+            "The `etag` of the version that you want to change. A list of ETags and `*` are allowed, too.";
+        let header = ParameterBuilder::new().name("if-match").parameter_in(ParameterIn::Header);
+        vec![header.description(Some(description)).schema(Some(String::schema())).build()]
     }
 }
 

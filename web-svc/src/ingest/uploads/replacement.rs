@@ -84,7 +84,9 @@ pub(crate) async fn cancel(
     event: Event<'_>,
 ) -> Result<Stored<VideoRecord>, ApiError> {
     // A refused event must not end them.
-    find(app, permit.id()).await?.value.apply(event.clone(), app.now())?;
+    let mut video = find(app, permit.id()).await?.value;
+    permit.check(&video)?;
+    video.apply(event.clone(), app.now())?;
     let mut uploads = app.store.videos_in_state(VideoState::Uploading, u32::MAX).await?;
     uploads.retain(|upload| upload.value.replaces == Some(permit.id()));
     for Stored { value: upload, .. } in uploads {

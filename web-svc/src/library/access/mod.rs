@@ -31,7 +31,10 @@ pub(crate) use self::{
     video_view::{media_prefix, tagged, view, view_through, view_with_link},
     watching::Watching,
 };
-use crate::library::{Library, videos::not_found};
+use crate::{
+    base::http::etag::Precondition,
+    library::{Library, videos::not_found},
+};
 
 /// The longest wait for the record of a video that another web service has just created.
 const RECORD_WAIT_MAX: Duration = Duration::from_secs(1);
@@ -104,12 +107,23 @@ impl Permission for ManageDeleted {
 #[derive(Debug)]
 pub(crate) struct Permit<P> {
     id: VideoId,
+    precondition: Precondition,
     permission: PhantomData<P>,
 }
 
 impl<P> Permit<P> {
     fn new(id: VideoId) -> Self {
-        Self { id, permission: PhantomData }
+        Self { id, precondition: Precondition::default(), permission: PhantomData }
+    }
+
+    /// Limits the permission to the states of the video that the caller has named.
+    pub(crate) fn only_if(self, precondition: Precondition) -> Self {
+        Self { precondition, ..self }
+    }
+
+    /// Call it with the record that a commit is going to replace.
+    pub(crate) fn check(&self, video: &VideoRecord) -> Result<(), ApiError> {
+        self.precondition.check(&video.etag())
     }
 
     /// The video.
@@ -157,7 +171,7 @@ impl Permit<Own> {
 impl Permit<ManageDeleted> {
     /// The permission for the same video as long as it is not deleted.
     pub(crate) fn into_manage(self) -> Permit<Manage> {
-        Permit::new(self.id)
+        Permit::new(self.id).only_if(self.precondition)
     }
 }
 

@@ -59,6 +59,7 @@ pub(crate) async fn view_through(
     video.owner = people::owner_name(app, caller, &record.access).await?;
     if video.can_manage {
         let has_attendance = home.into_iter().chain(&collections.borrowers).any(|one| one.attendance_since.is_some());
+        video.etag = Some(record.etag());
         video.cuts = record.cuts_view(true);
         video.old_id = record.import.as_ref().and_then(|import| import.old_id.clone());
         video.files = Some(VideoFiles { has_attendance, ..api_view::files(record) });
@@ -205,5 +206,5 @@ pub(crate) async fn media_prefix(
 }
 
 pub(crate) async fn tagged(app: &Library, caller: &Identity, video: &Stored<VideoRecord>) -> Result<Tagged, ApiError> {
-    Ok(Tagged { video: view(app, caller, &video.value).await?, revision: video.revision })
+    Ok(Tagged::new(view(app, caller, &video.value).await?, &video.value))
 }

@@ -59,6 +59,7 @@ impl Visit<'_> {
         };
         Ok(Collection {
             id: collection.id,
+            etag: may(Action::Manage).then(|| collection.etag()),
             title: collection.title.clone(),
             description: collection.description.clone(),
             order: collection.order,

@@ -14,7 +14,7 @@ use triton_metadata::store::EntryListing;
 use triton_records::{CollectionRecord, audience};
 
 use super::{collection_view::reaches_audience, create, delete, entries, loans, noted};
-use crate::library::Library;
+use crate::{base::http::etag::Precondition, library::Library};
 
 /// Copies a collection that the caller may watch. Returns the copy, and the videos that it lacks.
 pub(crate) async fn copy(
@@ -48,7 +48,7 @@ pub(crate) async fn copy(
         CollectionPatch { title: Some(title), description, order, allow_comments, ..CollectionPatch::default() };
     let copy = create(app, caller, &details).await?;
     if let Err(error) = fill(app, caller, &copy, &lent, allow_download).await {
-        if let Err(error) = delete(app, caller, copy.id).await {
+        if let Err(error) = delete(app, caller, copy.id, &Precondition::default()).await {
             tracing::warn!(collection.id = %copy.id, ?error, "cannot delete an unfinished copy of a collection");
         }
         return Err(error);

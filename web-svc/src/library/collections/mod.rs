@@ -27,7 +27,7 @@ use triton_metadata::{
 use triton_records::{CollectionRecord, People, RecordKey, Title};
 
 use crate::{
-    base::events::causes,
+    base::{events::causes, http::etag::Precondition},
     library::{
         Library,
         access::{no_collection, require_on_collection},
@@ -65,11 +65,13 @@ pub(crate) async fn edit(
     caller: &Identity,
     id: CollectionId,
     patch: &CollectionPatch,
+    precondition: &Precondition,
 ) -> Result<CollectionRecord, ApiError> {
     let (collection, changes) = decide(&*app.journal, || async {
         let stored = find(app, id).await?;
         let before = &stored.value;
         require_on_collection(caller, Action::Manage, before, app.now())?;
+        precondition.check(&before.etag())?;
         let (mut collection, changes) = patched(app, caller, before, patch).await?;
         let mut change = Change::new()
             .with_notices(causes::of_collection(before, &collection, caller.user_id(), app.now()), app.now())?;
@@ -110,17 +112,28 @@ fn is_widened(before: &CollectionRecord, after: &CollectionRecord) -> bool {
 }
 
 /// Deletes a collection with its links and the loans to it. Its videos keep their own audience and their loans.
-pub(crate) async fn delete(app: &Library, caller: &Identity, id: CollectionId) -> Result<(), ApiError> {
-    while decide(&*app.journal, || next_deletion(app, caller, id)).await? {}
+pub(crate) async fn delete(
+    app: &Library,
+    caller: &Identity,
+    id: CollectionId,
+    precondition: &Precondition,
+) -> Result<(), ApiError> {
+    while decide(&*app.journal, || next_deletion(app, caller, id, precondition)).await? {}
     app.accounts.note(caller, vec![noted("collection-deleted", id)]).await;
     app.accounts.end_unentitled_links_in(id).await?;
     streams::leave_collection(app, id).await
 }
 
 /// The next step of a deletion, and true if more follow. The assignments go first, so that a crash leaves no stray records.
-async fn next_deletion(app: &Library, caller: &Identity, id: CollectionId) -> Result<(bool, Option<Change>), ApiError> {
+async fn next_deletion(
+    app: &Library,
+    caller: &Identity,
+    id: CollectionId,
+    precondition: &Precondition,
+) -> Result<(bool, Option<Change>), ApiError> {
     let stored = find(app, id).await?;
     require_on_collection(caller, Action::Own, &stored.value, app.now())?;
+    precondition.check(&stored.value.etag())?;
     if !stored.value.hand_in_links.is_empty() {
         return Ok((true, Some(assignments::deletion_of_oldest(app, &stored).await?)));
     }

@@ -55,6 +55,13 @@ pub(super) async fn with_patch(store: &Store, patch: &SitePatch) -> Result<(Vec<
     }
     if let Some(ids) = &patch.featured_videos {
         after.featured_videos = without_repeats(ids.as_deref());
+        // The front page does not list the videos in the trash, so a new list is not meant to drop them.
+        for id in before.featured_videos.iter().filter(|_| ids.is_some()) {
+            let has_room = after.featured_videos.len() < FEATURED_MAX && !after.featured_videos.contains(id);
+            if has_room && store.video(*id).await?.is_some_and(|video| video.value.deleted_at.is_some()) {
+                after.featured_videos.push(*id);
+            }
+        }
     }
     if let Some(ids) = &patch.featured_collections {
         after.featured_collections = without_repeats(ids.as_deref());

@@ -25,12 +25,15 @@ use triton_records::{People, RecordKey, StreamRecord, Title, VideoRecord};
 
 pub(crate) use self::keys::of_key;
 pub(crate) use crate::library::access::stream_access::find_managed;
-use crate::library::{
-    Library,
-    access::{find_collection, no_collection, require_on_collection},
-    collections::{entries, people},
-    links::stream_links,
-    videos::details::checked_time,
+use crate::{
+    base::http::etag::Precondition,
+    library::{
+        Library,
+        access::{find_collection, no_collection, require_on_collection},
+        collections::{entries, people},
+        links::stream_links,
+        videos::details::checked_time,
+    },
 };
 
 /// The place to which encoders send.
@@ -74,9 +77,11 @@ pub(crate) async fn edit(
     caller: &Identity,
     id: StreamId,
     patch: &StreamPatch,
+    precondition: &Precondition,
 ) -> Result<StreamRecord, ApiError> {
     let (stream, has_new_audience) = decide(&*app.journal, || async {
         let Stored { value: mut stream, revision } = find_managed(app, caller, id).await?;
+        precondition.check(&stream.etag())?;
         let before = stream.clone();
         let has_new_audience = apply(app, caller, &mut stream, patch).await?;
         let change =
@@ -126,9 +131,15 @@ pub(crate) async fn reopen(app: &Library, caller: &Identity, id: StreamId) -> Re
 }
 
 /// Deletes a stream and ends its links. Its videos stay.
-pub(crate) async fn delete(app: &Library, caller: &Identity, id: StreamId) -> Result<(), ApiError> {
+pub(crate) async fn delete(
+    app: &Library,
+    caller: &Identity,
+    id: StreamId,
+    precondition: &Precondition,
+) -> Result<(), ApiError> {
     let links: Vec<LinkId> = decide(&*app.journal, || async {
         let Stored { value: stream, revision } = find_managed(app, caller, id).await?;
+        precondition.check(&stream.etag())?;
         let change = Change::new().delete(RecordKey::stream(id), Expect::At(revision));
         let targets = stream.links.iter().map(|link| stream_links::target_key(&link.token));
         let change = targets.fold(change, |change, key| change.delete(key, Expect::Anything));

@@ -19,15 +19,18 @@ use triton_metadata::store::StoreError;
 use triton_records::{People, RecordKey, StreamRecord};
 use utoipa_axum::router::OpenApiRouter;
 
-use crate::library::{
-    Library,
-    access::{
-        stream_access::{ManagedStream, find_visible},
-        visible_video,
+use crate::{
+    base::http::etag::Precondition,
+    library::{
+        Library,
+        access::{
+            stream_access::{ManagedStream, find_visible},
+            visible_video,
+        },
+        channels,
+        collections::people,
+        streams,
     },
-    channels,
-    collections::people,
-    streams,
 };
 
 /// Streams per page.
@@ -138,22 +141,24 @@ async fn show(
 /// People who lose the stream also lose its running broadcast, and that video leaves a collection that the stream leaves. New
 /// people get only the next broadcast, so a sender that returns then begins a new video. Earlier videos stay as they are.
 #[utoipa::path(
-    patch, path = route::STREAM, tag = "live", operation_id = "editStream", params(("id" = StreamId, Path, description = "The id of the stream.")),
+    patch, path = route::STREAM, tag = "live", operation_id = "editStream", params(("id" = StreamId, Path, description = "The id of the stream."), Precondition),
     request_body = StreamPatch,
     responses(
         (status = 200, description = "The changed stream.", body = Stream),
         (status = 403, description = "You do not manage the stream, or may not upload into the collection."),
         (status = 404, description = "The stream or the collection does not exist."),
+        (status = 412, description = "The stream has a newer version."),
         (status = 422, description = "The title is not allowed, a person does not exist, or the owner may not upload into the collection."),
     )
 )]
 async fn edit(
     State(app): State<Library>,
     ManagedStream { stream, caller }: ManagedStream,
+    precondition: Precondition,
     headers: HeaderMap,
     Json(patch): Json<StreamPatch>,
 ) -> Result<Json<Stream>, ApiError> {
-    let stream = streams::edit(&app, &caller, stream.id, &patch).await?;
+    let stream = streams::edit(&app, &caller, stream.id, &patch, &precondition).await?;
     Ok(Json(view(&app, &caller, &headers, &stream, None).await?))
 }
 
@@ -202,18 +207,20 @@ async fn reopen(
 ///
 /// Its key and its guest links stop working, and a running broadcast ends. Its videos stay.
 #[utoipa::path(
-    delete, path = route::STREAM, tag = "live", operation_id = "deleteStream", params(("id" = StreamId, Path, description = "The id of the stream.")),
+    delete, path = route::STREAM, tag = "live", operation_id = "deleteStream", params(("id" = StreamId, Path, description = "The id of the stream."), Precondition),
     responses(
         (status = 204, description = "The stream is deleted."),
         (status = 403, description = "You do not manage the stream."),
         (status = 404, description = "The stream does not exist."),
+        (status = 412, description = "The stream has a newer version."),
     )
 )]
 async fn delete(
     State(app): State<Library>,
     ManagedStream { stream, caller }: ManagedStream,
+    precondition: Precondition,
 ) -> Result<(StatusCode, Extension<Unaudited>), ApiError> {
-    streams::delete(&app, &caller, stream.id).await?;
+    streams::delete(&app, &caller, stream.id, &precondition).await?;
     Ok((StatusCode::NO_CONTENT, Extension(Unaudited)))
 }
 
@@ -242,6 +249,7 @@ async fn view(
     let server = |scheme: &str, port: Option<u16>| Some(format!("{scheme}://{}:{}/live", host.as_ref()?, port?));
     Ok(Stream {
         id: stream.id,
+        etag: can_manage.then(|| stream.etag()),
         title: stream.title.clone(),
         visibility: stream.visibility,
         shared_with: if can_manage { Some(people::names(app, People::of(&stream.access)).await?) } else { None },

@@ -59,6 +59,7 @@ pub(crate) async fn choose(
     };
     let poster = timeout(TIME_MAX, make(app, id, check_playable(&video)?, choice)).await.map_err(|_| busy())??;
     lifecycle::edit(app, id, async |Stored { mut value, .. }| {
+        permit.check(&value)?;
         let name = VideoRecord::new_poster_name(frame_ms);
         value.apply(Event::PosterChosen(video.file_id(), name.clone()), app.now())?;
         store_blob(app, id, BlobSet::Poster(name), poster.clone()).await?;

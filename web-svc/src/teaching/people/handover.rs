@@ -21,6 +21,7 @@ use triton_records::{LinkRecord, RecordKey, Task, VideoRecord};
 
 use super::{removal, tasks};
 use crate::{
+    base::http::etag::Precondition,
     library::{
         collections::{self, loans, people},
         streams,
@@ -143,7 +144,7 @@ impl<'a> Leaver<'a> {
         let Some(heir) = heir else { return Ok(()) };
         let patch = CollectionPatch { owner: Some(heir.name.clone()), ..CollectionPatch::default() };
         for collection in app.store.collections_owned_by(id).await? {
-            collections::edit(app, caller, collection, &patch).await?;
+            collections::edit(app, caller, collection, &patch, &Precondition::default()).await?;
         }
         streams::hand_over(app, caller, id, heir.id).await?;
         heir.videos.commit(|_| Ok(())).await

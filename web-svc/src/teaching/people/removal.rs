@@ -89,5 +89,5 @@ async fn trash(app: &Teaching, caller: &Identity, person: UserId, id: VideoId) -
     }
     let video = for_trash(app, person, id).await?.filter(|video| video.check_received().is_ok());
     let Some(permit) = video.and_then(|video| Permit::of_caller(caller, &video, app.now())) else { return Ok(false) };
-    deletion::delete(app, &permit, |_| Ok(())).await.map(|()| true)
+    deletion::delete(app, &permit).await.map(|()| true)
 }

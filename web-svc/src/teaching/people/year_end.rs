@@ -18,7 +18,7 @@ use triton_metadata::store::Stored;
 use triton_records::Task;
 
 use super::{handover::Leaver, removal, tasks};
-use crate::{library::collections, teaching::Teaching};
+use crate::{base::http::etag::Precondition, library::collections, teaching::Teaching};
 
 /// The number of conflicts in a row after which a runner gives up. Concurrent runners get in each other's way.
 const CONFLICTS_MAX: u32 = 3;
@@ -108,7 +108,7 @@ async fn dismiss(
 async fn archive(app: &Teaching, caller: &Identity, id: CollectionId) -> Result<(), ApiError> {
     if app.store.collection(id).await?.is_some_and(|collection| !collection.value.is_archived) {
         let patch = CollectionPatch { archived: Some(true), ..CollectionPatch::default() };
-        collections::edit(app, caller, id, &patch).await?;
+        collections::edit(app, caller, id, &patch, &Precondition::default()).await?;
     }
     Ok(())
 }

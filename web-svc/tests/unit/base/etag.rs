@@ -2,17 +2,16 @@
 
 use axum::extract::FromRequestParts as _;
 use triton_api::ProblemType;
-use triton_metadata::journal::Revision;
 use web_svc::base::http::etag::Precondition;
 
-async fn check(header: Option<&str>, revision: u64) -> Result<(), ProblemType> {
+async fn check(header: Option<&str>, tag: u64) -> Result<(), ProblemType> {
     let mut request = http::Request::builder();
     if let Some(header) = header {
         request = request.header(http::header::IF_MATCH, header);
     }
     let (mut parts, ()) = request.body(()).unwrap().into_parts();
     let precondition = Precondition::from_request_parts(&mut parts, &()).await.map_err(|error| error.kind())?;
-    precondition.check(Revision::new(revision)).map_err(|error| error.kind())
+    precondition.check(&format!("\"{tag}\"")).map_err(|error| error.kind())
 }
 
 #[tokio::test]

@@ -2,10 +2,11 @@
 
 import { launch, launchHeaders } from '../utilities/routing/launch';
 import { takeEarlyResponse } from './early-answer';
+import { knownVideos, learnFrom } from './known-records';
 import { whileBusy } from './overload';
-import { noAnswer, parseProblem, RequestFailed } from './problem';
-import type { components, paths } from './schema';
-import { generationOf, textsOf, type Caption, type TextKind, type Video, type VideoPage, type VideoPatch } from './video';
+import { noAnswer, parseProblem, RequestFailed, statusOf } from './problem';
+import type { paths } from './schema';
+import type { Video, VideoPage, VideoPatch } from './video';
 import { connection } from './offline/connection.svelte';
 
 /** Metadata requests are small: one that takes longer than this counts as unanswered. */
@@ -32,88 +33,73 @@ export async function listVideos(query: VideoQuery, signal?: AbortSignal): Promi
   for (const [name, value] of Object.entries(query)) if (value) params.set(name, String(value));
   const suffix = params.size > 0 ? `?${params}` : '';
   try {
-    const response = await request(VIDEOS + suffix, { signal });
-    return (await response.json()) as VideoPage;
+    return await read<VideoPage>(VIDEOS + suffix, signal);
   } catch (error) {
     // Until a cluster has accounts, it lists unlisted and private videos only for operators with its secret.
     const isRefused = error instanceof RequestFailed && error.problem.status === 401;
     if (query.all && isRefused) return listVideos({ ...query, all: false }, signal);
-    // During an upgrade, an older web service may answer, which does not know this order.
-    const isUnknown = error instanceof RequestFailed && error.problem.status === 400;
-    if (query.sort === 'published' && !query.channel && !query.followed && isUnknown) return listVideos({ ...query, sort: undefined }, signal);
     throw error;
   }
 }
 
-/** A video with the entity tag of its state. */
-export interface TaggedVideo {
-  video: Video;
-  tag: string | null;
-}
-
 /** `collection` is the one through which the person came. */
-export async function getVideo(id: string, signal?: AbortSignal, collection?: string): Promise<TaggedVideo> {
-  const suffix = collection ? `?${new URLSearchParams({ collection })}` : '';
-  return tagged(await request(videoUrl(id) + suffix, { signal }));
+export function getVideo(id: string, signal?: AbortSignal, collection?: string): Promise<Video> {
+  return read(videoUrl(id) + (collection ? `?${new URLSearchParams({ collection })}` : ''), signal);
 }
 
-/** Changes the state that the tag stands for; fails with status 412 where there is another one by now. */
-export async function changeVideo(id: string, changes: VideoPatch, tag: string | null, generation?: number): Promise<TaggedVideo> {
-  const headers: Record<string, string> = { 'content-type': 'application/json' };
-  if (tag) headers['if-match'] = tag;
-  const changed = await tagged(await request(forVersion(videoUrl(id), generation), { method: 'PATCH', headers, body: JSON.stringify(changes) }));
-  announce(changed.video);
-  return changed;
+async function read<T>(url: string, signal?: AbortSignal): Promise<T> {
+  const began_ms = performance.now();
+  const answer = (await (await request(url, { signal })).json()) as T;
+  learnFrom(answer, began_ms);
+  return answer;
 }
 
-const changeListeners: ((video: Video) => void)[] = [];
-
-/** Calls `listener` with every video that this page has changed. */
-export function whenVideoChanges(listener: (video: Video) => void): void {
-  changeListeners.push(listener);
+/** Lets the views show the present state of a video, or its end. */
+export async function reloadVideo(id: string): Promise<void> {
+  try {
+    await getVideo(id);
+  } catch (error) {
+    if (statusOf(error) === 404) announceDeletion(id);
+  }
 }
 
-/** Tells the listeners of `whenVideoChanges` about a change. */
-export function announce(video: Video): void {
-  for (const listener of changeListeners) listener(video);
+function announceDeletion(id: string): void {
+  const video = knownVideos.get(id);
+  if (video && !video.deleted_at) knownVideos.announce({ ...video, etag: undefined, deleted_at: new Date().toISOString() });
 }
 
-async function tagged(response: Response): Promise<TaggedVideo> {
-  const video = (await response.json()) as Video;
-  // A proxy that compresses changes the header, but an older web service sends nothing else.
-  return { video, tag: video.etag ?? response.headers.get('etag') };
+/** Sends a change whose answer is the video. It fails with status 412 unless the server still has the page's copy, or else `tag`. */
+export function alterVideo(id: string, send: (headers: Record<string, string>) => Promise<Video>, tag?: string | null): Promise<Video> {
+  const alter = async (): Promise<Video> => {
+    const video = await send(ifMatch(tag ?? knownVideos.get(id)?.etag));
+    knownVideos.announce(video);
+    return video;
+  };
+  return knownVideos.change([id], alter, reloadVideo);
 }
 
-/** The server waits five minutes for a picture, and needs up to 45 seconds for it. */
-const PICTURE_TIMEOUT_MS = 345_000;
+export async function sendForVideo(url: string, init: RequestInit, timeout_ms?: number): Promise<Video> {
+  return (await (await request(url, init, timeout_ms)).json()) as Video;
+}
 
-/** A picture, or the time of a frame of the video. */
-export type PosterChoice = Blob | components['schemas']['PosterTime'];
-
-/** Chooses the picture that people see before they play the video. Null stands for the automatic one. */
-export async function choosePoster(id: string, choice: PosterChoice | null, generation?: number): Promise<Video> {
-  const url = forVersion(`${videoUrl(id)}/poster`, generation);
-  const isPicture = choice instanceof Blob;
-  const headers = { 'content-type': isPicture ? choice.type : 'application/json' };
-  const body = isPicture ? choice : JSON.stringify(choice);
-  const response = await request(url, choice ? { method: 'PUT', headers, body } : { method: 'DELETE' }, PICTURE_TIMEOUT_MS);
-  const video = (await response.json()) as Video;
-  announce(video);
-  return video;
+/** A form names the `tag` with which it began. */
+export function changeVideo(id: string, changes: VideoPatch, tag?: string | null, generation?: number): Promise<Video> {
+  const [url, body] = [forVersion(videoUrl(id), generation), JSON.stringify(changes)];
+  return alterVideo(id, (headers) => sendForVideo(url, { method: 'PATCH', headers: { ...headers, 'content-type': 'application/json' }, body }), tag);
 }
 
 /** Moves a video to the trash, where it stays for 30 days. */
-export async function deleteVideo(id: string): Promise<void> {
-  await request(videoUrl(id), { method: 'DELETE' });
-}
-
-export async function deleteVideoForGood(id: string): Promise<void> {
-  await request(`${videoUrl(id)}?now=true`, { method: 'DELETE' });
+export function deleteVideo(id: string): Promise<void> {
+  const send = async (): Promise<void> => {
+    await request(videoUrl(id), { method: 'DELETE', headers: ifMatch(knownVideos.get(id)?.etag) });
+    announceDeletion(id);
+  };
+  return knownVideos.change([id], send, reloadVideo);
 }
 
 /** Takes a video out of the trash. */
 export async function restoreVideo(id: string): Promise<void> {
-  await request(videoUrl(id, 'restore'), { method: 'POST' });
+  await alterVideo(id, (headers) => sendForVideo(videoUrl(id, 'restore'), { method: 'POST', headers }));
 }
 
 export async function retryVideo(id: string): Promise<void> {
@@ -134,62 +120,12 @@ export async function deleteUpload(id: string, headers: Record<string, string> =
 
 /** Cancels an upload. If it has become a video meanwhile, the video goes to the trash. */
 export async function cancelUpload(id: string): Promise<void> {
-  const { video } = await getVideo(id);
+  const video = await getVideo(id);
   await (video.state === 'uploading' ? deleteUpload(id) : deleteVideo(id));
 }
 
-export interface NewCaption {
-  /** The default is `captions`. Descriptions have neither a label nor a kind. */
-  of?: TextKind;
-  language: string;
-  label?: string | null;
-  kind?: Caption['kind'];
-  file: Blob;
-  /** The version of the video whose times the file has. */
-  generation?: number;
-}
-
-/**
- * Adds captions. The answer has warnings about everything that was left out or guessed. With `etag`, it replaces only that
- * version, and otherwise fails with status 412.
- */
-export async function putCaption(id: string, caption: NewCaption, etag?: string): Promise<Caption> {
-  const { of = 'captions', language, kind = 'subtitles', label } = caption;
-  const params = new URLSearchParams({ kind });
-  if (label) params.set('label', label);
-  const url = captionUrl(id, language, of) + (of === 'captions' ? `?${params}` : '');
-  const response = await request(forVersion(url, caption.generation), { method: 'PUT', headers: ifMatch(etag), body: caption.file });
-  return (await response.json()) as Caption;
-}
-
-/** The captions of one language at one moment. */
-export interface CaptionVersion {
-  video: Video;
-  /** Undefined if they do not exist, or no longer. */
-  caption: Caption | undefined;
-  /** The WebVTT file. It is never older than `caption.etag`. */
-  file: string;
-  /** The version of the video whose times the file has. */
-  generation: number | undefined;
-}
-
-export async function getCaptionVersion(id: string, language: string, of: TextKind = 'captions'): Promise<CaptionVersion> {
-  const { video } = await getVideo(id);
-  const caption = textsOf(video, of).find((one) => one.language === language);
-  return { video, caption, generation: generationOf(video), file: caption ? await (await request(caption.url, {})).text() : '' };
-}
-
-export async function deleteCaption(id: string, language: string, etag?: string, of: TextKind = 'captions'): Promise<void> {
-  await request(captionUrl(id, language, of), { method: 'DELETE', headers: ifMatch(etag) });
-}
-
-/** During an upgrade, an older web service may answer, which sends no tags for captions. */
-function ifMatch(etag: string | undefined): Record<string, string> {
+export function ifMatch(etag: string | null | undefined): Record<string, string> {
   return etag ? { 'if-match': etag } : {};
-}
-
-function captionUrl(id: string, language: string, of: TextKind): string {
-  return `${videoUrl(id)}/${of}/${encodeURIComponent(language)}`;
 }
 
 /** True when the request ended because its caller gave up, which is no error to show. */

@@ -2,6 +2,7 @@
 
 import { launch } from '../utilities/routing/launch';
 import { getVideo, isAborted, videoUrl } from './client';
+import { learnFrom } from './known-records';
 import { overload } from './overload';
 import { RequestFailed } from './problem';
 import type { VideoChange } from './video';
@@ -52,7 +53,11 @@ export function pollVideo(id: string, follower: Follower, collection?: string): 
 function stream(id: string, follower: Follower, onRefused: () => void, collection?: string): () => void {
   streams += 1;
   const source = new EventSource(videoUrl(id, 'events') + (collection ? `?${new URLSearchParams({ collection })}` : ''));
-  source.addEventListener('video', (event) => follower.onChange(JSON.parse(event.data) as VideoChange));
+  source.addEventListener('video', (event) => {
+    const change = JSON.parse(event.data) as VideoChange;
+    learnFrom(change, performance.now());
+    follower.onChange(change);
+  });
   source.addEventListener('deleted', () => {
     source.close();
     follower.onDeleted();
@@ -72,7 +77,7 @@ function poll(id: string, follower: Follower, first_ms = 0, collection?: string)
   const ask = async (): Promise<void> => {
     try {
       const isDue = !document.hidden && !overload.isQueued;
-      if (isDue) follower.onChange({ video: (await getVideo(id, abort.signal, collection)).video, waiting_for: null });
+      if (isDue) follower.onChange({ video: await getVideo(id, abort.signal, collection), waiting_for: null });
     } catch (error) {
       if (isAborted(error)) return;
       if (error instanceof RequestFailed && error.problem.status === 404) {

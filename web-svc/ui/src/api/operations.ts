@@ -2,6 +2,7 @@
 
 import createClient from 'openapi-fetch';
 import { request } from './client';
+import { learnFrom } from './known-records';
 import type { paths } from './schema';
 
 /** Every call has the time limit of `request`, and throws a `RequestFailed` if it fails. So a result never has an `error`. */
@@ -15,7 +16,9 @@ export const patiently = (prepared: Request): Promise<Response> => request(prepa
 
 /** Returns the body of the response to a call of `api`. */
 export async function bodyOf<T>(call: Promise<{ data?: T; response: Response }>): Promise<T> {
+  const began_ms = performance.now();
   const { data, response } = await call;
   if (data === undefined) throw new Error(`The response from ${response.url} is empty.`);
+  learnFrom(data, began_ms);
   return data;
 }

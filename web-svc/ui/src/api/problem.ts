@@ -109,8 +109,8 @@ export function explain(error: unknown): Explanation {
     const { type, code = '', title, detail, status, instance } = error.problem;
     const texts = CODE_TEXTS.get(code);
     if (texts) return { what: texts.what(), why: texts.showsDetail && readsServerTexts() ? (detail ?? null) : null, todo: texts.todo(), reference: null };
-    // Without an answer, the texts come from the page.
-    const isReadable = status === 0 || readsServerTexts();
+    // Without an answer, the texts come from the page. The server explains an outdated change for programs.
+    const isReadable = status === 0 || (readsServerTexts() && !isOutdated(error));
     const what = isReadable ? title : titleOf(status, type);
     const why = isReadable && detail && detail !== title ? detail : null;
     return { what, why, todo: adviceFor(status, type), reference: instance ?? null };

@@ -15,9 +15,15 @@ class Session {
   /** True after the first answer, or after the first try without one. */
   settled: boolean = $state(false);
 
+  /** True if a request has failed because the session had ended. */
+  wasRefused = false;
+
   constructor() {
-    // The page then offers to sign in.
-    whenSignedOut(() => this.#state?.user && void this.load());
+    whenSignedOut(() => {
+      if (!this.#state?.user) return;
+      this.wasRefused = true;
+      void this.load();
+    });
   }
 
   /** False until the server has answered for the first time. */

@@ -112,8 +112,8 @@ test('the front door shows what the administrator has chosen', async ({ club: { 
   await owner.page.getByLabel('Introduction').fill('A repair café in the old fire station.');
   await owner.page.getByLabel('About page').fill('We meet on Saturdays.');
   await owner.page.getByRole('switch', { name: 'Show view counts' }).check();
-  await button(owner.page, 'Apply').click();
-  await expect(button(owner.page, 'Apply')).toBeDisabled();
+  await button(owner.page, 'Save').click();
+  await expect(button(owner.page, 'Save')).toBeDisabled();
   await owner.picture('public-settings');
   for (const address of [`/v/${clips[2]}`, `/c/${series}`]) {
     await owner.visit(address);

@@ -65,7 +65,7 @@ test('a recording in full size has its link at once, goes on at other pages, and
   await expect(page.locator('media-controller')).toBeVisible({ timeout: PROCESSING_MS });
   await expectStart(page, 'the recording');
   expect((await expectWhole(session, page, id)).title).toBe('Fractions');
-  await button(page, 'Show it to the others').click();
+  await button(page, 'Publish').click();
   await expect(button(page, 'Who can watch: You. Change')).toBeVisible();
 });
 

@@ -36,7 +36,7 @@ test('a stranger gets an account and comments, and an administrator removes the 
     await expect(admin.page.getByRole('link', { name: 'Activity' })).toBeVisible();
     await expect(admin.page.getByRole('link', { name: 'Moderation' })).toHaveCount(0);
     for (const name of SWITCHES) await admin.page.getByRole('switch', { name }).check();
-    await button(admin.page, 'Apply').click();
+    await button(admin.page, 'Save').click();
     await expect(admin.page.getByRole('link', { name: 'Moderation' })).toBeVisible();
     await admin.visit(`/v/${id}`);
     await pick(admin.page, 'Options for the comments', 'Let visitors read new comments');

@@ -17,7 +17,7 @@ beforeEach(() => {
       if ((headers as Record<string, string>)['if-match'] !== String(revision)) return new Response(null, { status: 412 });
       change(JSON.parse(String(body)));
     }
-    return Response.json({ id: String(id), ...saved }, { headers: { etag: String(revision) } });
+    return Response.json({ id: String(id), ...saved, etag: String(revision) });
   });
 });
 
@@ -32,7 +32,7 @@ function change(changes: Partial<typeof saved>): void {
 }
 
 function open(): DetailsForm {
-  return DetailsForm.open({ video: { id: String(id), ...saved } as Video, tag: String(revision) });
+  return DetailsForm.open({ id: String(id), ...saved, etag: String(revision) } as Video);
 }
 
 it('a form that could not be saved is saved at the next attempt to leave', async () => {

@@ -199,7 +199,7 @@ pub struct Playback {
 pub struct Video {
     /// The video's id.
     pub id: VideoId,
-    /// The value for `If-Match`, in answers with the header `ETag`. A proxy that compresses changes that header.
+    /// The value for `If-Match`, as in the header `ETag`. Lists have it only for the videos that you manage.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub etag: Option<String>,
     /// The title from the uploader, or the file's name without its extension.

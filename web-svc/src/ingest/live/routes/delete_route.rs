@@ -27,7 +27,7 @@ use crate::{
     delete, path = route::VIDEO, tag = "videos", operation_id = "deleteVideo",
     params(
         ("id" = VideoId, Path, description = "The id of the video."), DeleteQuery,
-        ("if-match" = Option<String>, Header, description = "The ETag of the version that you want to delete. A list of ETags and `*` are allowed, too."),
+        Precondition,
     ),
     responses(
         (status = 204, description = "The video is deleted."),
@@ -45,7 +45,7 @@ pub(super) async fn delete(
     if query.now {
         let check = |video: &Stored<VideoRecord>| {
             video.value.check_received()?;
-            precondition.check(video.revision)
+            precondition.check(&video.value.etag())
         };
         let permit = Permit::of_owner(&caller, &video.value, app.now())?;
         if video.value.is_on_air() {
@@ -58,7 +58,7 @@ pub(super) async fn delete(
     } else if video.value.deleted_at.is_some() {
         return Err(not_found(permit.id()));
     } else {
-        deletion::delete(&app, &permit.into_manage(), |revision| precondition.check(revision)).await?;
+        deletion::delete(&app, &permit.into_manage().only_if(precondition)).await?;
     }
     Ok(StatusCode::NO_CONTENT)
 }

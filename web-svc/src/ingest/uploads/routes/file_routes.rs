@@ -22,7 +22,7 @@ use triton_records::Event;
 
 use super::form_routes::receive_form;
 use crate::{
-    base::http::etag::Tagged,
+    base::http::etag::{Precondition, Tagged},
     ingest::{Ingest, uploads::replacement},
     library::{
         access::{Authorized, Manage, Permit, tagged, view},
@@ -72,18 +72,25 @@ pub(super) async fn put(
 ///
 /// This deletes a new file that does not play yet, or that could not be processed. It also ends the uploads of new files.
 #[utoipa::path(
-    delete, path = route::FILE, tag = "videos", operation_id = "cancelReplacement", params(("id" = VideoId, Path, description = "The id of the video.")),
+    delete, path = route::FILE, tag = "videos", operation_id = "cancelReplacement", params(("id" = VideoId, Path, description = "The id of the video."), Precondition),
     responses(
         (status = 200, description = "The video with its present file.", body = Video),
         (status = 404, description = "The video does not exist."),
         (status = 409, description = "The video is still being uploaded."),
+        (status = 412, description = "The video has a newer version."),
     )
 )]
 pub(super) async fn cancel(
     State(app): State<Ingest>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
+    precondition: Precondition,
 ) -> Result<Tagged, ApiError> {
-    tagged(&app, &caller, &Box::pin(replacement::cancel(&app, &permit, Event::ReplacementCancelled)).await?).await
+    tagged(
+        &app,
+        &caller,
+        &Box::pin(replacement::cancel(&app, &permit.only_if(precondition), Event::ReplacementCancelled)).await?,
+    )
+    .await
 }
 
 /// Bring a former file back.
@@ -91,21 +98,28 @@ pub(super) async fn cancel(
 /// It returns with its cuts and its automatic captions. The present file becomes a former one.
 #[utoipa::path(
     post, path = route::FORMER_FILE_RESTORE, tag = "videos", operation_id = "restoreFormerFile",
-    params(("id" = VideoId, Path, description = "The id of the video."), ("file" = VideoId, Path, description = "The id of the former file.")),
+    params(("id" = VideoId, Path, description = "The id of the video."), ("file" = VideoId, Path, description = "The id of the former file."), Precondition),
     responses(
         (status = 200, description = "The video with that file.", body = Video),
         (status = 404, description = "The video or the file does not exist."),
         (status = 409, description = "The video is still being uploaded, or a service is too old for this."),
+        (status = 412, description = "The video has a newer version."),
         (status = 507, description = "The file does not fit into the owner's quota."),
     )
 )]
 pub(super) async fn restore_former(
     State(app): State<Ingest>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
+    precondition: Precondition,
     Path(FormerFile { file }): Path<FormerFile>,
 ) -> Result<Tagged, ApiError> {
     app.membership.require(Feature::EditedVideos)?;
-    tagged(&app, &caller, &Box::pin(replacement::cancel(&app, &permit, Event::BroughtBack(file))).await?).await
+    tagged(
+        &app,
+        &caller,
+        &Box::pin(replacement::cancel(&app, &permit.only_if(precondition), Event::BroughtBack(file))).await?,
+    )
+    .await
 }
 
 /// Delete a former file for good.
@@ -113,18 +127,21 @@ pub(super) async fn restore_former(
 /// Only the owner of the video and administrators may do that.
 #[utoipa::path(
     delete, path = route::FORMER_FILE, tag = "videos", operation_id = "deleteFormerFile",
-    params(("id" = VideoId, Path, description = "The id of the video."), ("file" = VideoId, Path, description = "The id of the former file.")),
+    params(("id" = VideoId, Path, description = "The id of the video."), ("file" = VideoId, Path, description = "The id of the former file."), Precondition),
     responses(
         (status = 200, description = "The video without that file.", body = Video),
         (status = 404, description = "The video or the file does not exist."),
         (status = 409, description = "The video is still being uploaded."),
+        (status = 412, description = "The video has a newer version."),
     )
 )]
 pub(super) async fn delete_former(
     State(app): State<Ingest>,
     Authorized { permit, video, caller, .. }: Authorized<Manage>,
+    precondition: Precondition,
     Path(FormerFile { file }): Path<FormerFile>,
 ) -> Result<Tagged, ApiError> {
     Permit::of_owner(&caller, &video.value, app.now())?;
-    tagged(&app, &caller, &lifecycle::apply(&app, &permit, Event::FormerFileDeleted(file)).await?).await
+    tagged(&app, &caller, &lifecycle::apply(&app, &permit.only_if(precondition), Event::FormerFileDeleted(file)).await?)
+        .await
 }

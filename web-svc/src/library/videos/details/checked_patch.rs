@@ -123,6 +123,7 @@ impl CheckedPatch {
         video.collection = patch.collection.unwrap_or(video.collection);
         let home = video.collection;
         video.loans.retain(|loan| Some(loan.collection) != home);
+        video.is_time_chosen |= patch.recorded_at.is_some();
         video.recorded_at = patch.recorded_at.unwrap_or(video.recorded_at);
         video.available_from = patch.available_from.unwrap_or(video.available_from);
         video.available_until = patch.available_until.unwrap_or(video.available_until);

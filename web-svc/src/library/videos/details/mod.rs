@@ -11,7 +11,7 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Change, Expect, Revision, decide},
+    journal::{Change, Expect, decide},
     store::Stored,
 };
 use triton_records::{People, RecordKey, VideoRecord};
@@ -39,6 +39,8 @@ pub(crate) struct Edit<'a> {
     patch: CheckedPatch,
     /// The videos as they will be.
     planned: Vec<VideoRecord>,
+    /// The tags of the videos as they were.
+    tags: Vec<String>,
 }
 
 /// Removes repeated ids from a selection, and checks its size.
@@ -69,7 +71,7 @@ impl<'a> Edit<'a> {
         for video in &videos {
             planned.push(patch.apply(app, caller, video).await?.0);
         }
-        Ok(Self { app, caller, patch, planned })
+        Ok(Self { app, caller, patch, planned, tags: videos.iter().map(VideoRecord::etag).collect() })
     }
 
     /// Names the version whose times the chapters of the description have. The commit converts or refuses them.
@@ -88,9 +90,11 @@ impl<'a> Edit<'a> {
         self.planned.iter().filter(is_wider).map(|video| video.id).collect()
     }
 
-    /// Commits the edit if `precondition` accepts the revision of each video. Usual edits of up to 100 videos are one
+    /// Commits the edit if `precondition` accepts the tag of each video. Usual edits of up to 100 videos are one
     /// commit.
-    pub(crate) async fn commit(&self, precondition: impl Fn(Revision) -> Result<(), ApiError>) -> Result<(), ApiError> {
+    pub(crate) async fn commit(&self, precondition: impl Fn(&str) -> Result<(), ApiError>) -> Result<(), ApiError> {
+        // A large selection has several commits, and a refusal must come before the first one.
+        self.tags.iter().try_for_each(|tag| precondition(tag))?;
         let mut rest = self.planned.as_slice();
         while !rest.is_empty() {
             let mut bytes = 0;
@@ -109,13 +113,13 @@ impl<'a> Edit<'a> {
     async fn decide_batch(
         &self,
         batch: &[VideoRecord],
-        precondition: impl Fn(Revision) -> Result<(), ApiError>,
+        precondition: impl Fn(&str) -> Result<(), ApiError>,
     ) -> Result<(Vec<NotedChange>, Option<Change>), ApiError> {
         let Self { app, caller, patch, .. } = self;
         let (mut change, mut noted, mut moved, mut notices) = (Change::new(), Vec::new(), Vec::new(), Vec::new());
         for planned in batch {
             let before = changeable(app, caller, planned.id).await?;
-            precondition(before.revision)?;
+            precondition(&before.value.etag())?;
             let (mut after, changes) = patch.apply(app, caller, &before.value).await?;
             change = change.put_video(&app.store, &before, &mut after).await?;
             moved.extend((before.value.collection != after.collection).then_some(after.id));

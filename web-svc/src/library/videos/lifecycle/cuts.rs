@@ -29,6 +29,7 @@ pub(crate) async fn set(
 ) -> Result<Stored<VideoRecord>, ApiError> {
     app.membership.require(Feature::EditedVideos)?;
     edit(app, permit.id(), async |Stored { value: before, .. }| {
+        permit.check(&before)?;
         // The parts have the time of the original, so only the file has to be the same.
         before.version(generation)?;
         let mut video = before.clone();
@@ -45,7 +46,11 @@ pub(crate) async fn set(
 
 /// Publishes the generation without cuts again, and drops pending cuts.
 pub(crate) async fn undo(app: &Library, permit: &Permit<Manage>) -> Result<Stored<VideoRecord>, ApiError> {
-    edit(app, permit.id(), |video| without_cuts(app, video.value)).await?;
+    edit(app, permit.id(), async |Stored { value, .. }| {
+        permit.check(&value)?;
+        without_cuts(app, value).await
+    })
+    .await?;
     find(app, permit.id()).await
 }
 

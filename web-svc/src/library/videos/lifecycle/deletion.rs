@@ -6,7 +6,7 @@ use jiff::{SignedDuration, Timestamp};
 use triton_api::ProblemType;
 use triton_http::ApiError;
 use triton_metadata::{
-    journal::{Expect, Revision, decide},
+    journal::{Expect, decide},
     store::{StoreError, Stored},
 };
 use triton_records::{ConfirmedTime, Event, Media, RecordKey, VideoRecord};
@@ -28,15 +28,12 @@ const RESTORABLE_FOR: SignedDuration = SignedDuration::from_hours(30 * 24);
 /// The number of deleted videos that one round of the janitor removes.
 const EXPIRED_ROUND_MAX: u32 = 32;
 
-/// Deletes a completely uploaded video, if `check` accepts its revision. It can be restored for 30 days.
-pub(crate) async fn delete(
-    app: &Library,
-    permit: &Permit<Manage>,
-    check: impl Fn(Revision) -> Result<(), ApiError>,
-) -> Result<(), ApiError> {
-    edit(app, permit.id(), async |Stored { mut value, revision }| {
+/// Deletes a completely uploaded video. It can be restored for 30 days.
+pub(crate) async fn delete(app: &Library, permit: &Permit<Manage>) -> Result<(), ApiError> {
+    edit(app, permit.id(), async |Stored { mut value, .. }| {
+        permit.check(&value)?;
         value.apply(Event::Deleted, app.now())?;
-        check(revision).map(|()| value)
+        Ok(value)
     })
     .await
     .map(drop)

@@ -36,7 +36,12 @@ pub(crate) async fn apply(
     event: Event<'_>,
 ) -> Result<Stored<VideoRecord>, ApiError> {
     find_changeable(app, permit.id()).await?;
-    apply_to::<ApiError>(app, permit.id(), event).await?;
+    edit(app, permit.id(), async |Stored { mut value, .. }| {
+        permit.check(&value)?;
+        value.apply(event.clone(), app.now())?;
+        Ok::<_, ApiError>(value)
+    })
+    .await?;
     find(app, permit.id()).await
 }
 

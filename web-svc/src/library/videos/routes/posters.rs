@@ -24,7 +24,11 @@ use triton_http::{
 use triton_records::Event;
 
 use crate::{
-    base::http::{etag::Tagged, fair_permits::FairPermits, shared_body},
+    base::http::{
+        etag::{Precondition, Tagged},
+        fair_permits::FairPermits,
+        shared_body,
+    },
     library::{
         Library,
         access::{Authorized, Manage, tagged},
@@ -46,7 +50,7 @@ static REQUESTS: FairPermits = FairPermits::new(16);
 /// It stays when the video is processed again.
 #[utoipa::path(
     put, path = route::CHOSEN_POSTER, tag = "videos", operation_id = "putPoster",
-    params(("id" = VideoId, Path, description = "The id of the video."), VersionQuery),
+    params(("id" = VideoId, Path, description = "The id of the video."), VersionQuery, Precondition),
     request_body(content((PosterTime = "application/json"), (Binary = "image/jpeg"), (Binary = "image/png"), (Binary = "image/webp"))),
     responses(
         (status = 200, description = "The video with its new preview image.", body = Video,
@@ -54,6 +58,7 @@ static REQUESTS: FairPermits = FairPermits::new(16);
         (status = 400, description = "The picture did not arrive completely, or the JSON is malformed."),
         (status = 404, description = "The video does not exist."),
         (status = 409, description = "The video, or this part of it, cannot be played yet, or the frame has been cut out. Or `generation` is unknown, or belongs to another file."),
+        (status = 412, description = "The video has a newer version."),
         (status = 413, description = "The picture is too large."),
         (status = 415, description = "The body is neither JSON nor a JPEG, PNG or WebP picture."),
         (status = 422, description = "The file is not a picture, or the video ends before this time."),
@@ -62,6 +67,7 @@ static REQUESTS: FairPermits = FairPermits::new(16);
 pub(super) async fn put(
     State(app): State<Library>,
     Authorized { permit, caller, video, .. }: Authorized<Manage>,
+    precondition: Precondition,
     Query(VersionQuery { generation }): Query<VersionQuery>,
     request: Request,
 ) -> Result<Tagged, ApiError> {
@@ -75,26 +81,28 @@ pub(super) async fn put(
         return Err(ApiError::new(ProblemType::Unavailable, detail));
     };
     let choice = read_choice(request).await?;
-    let video = posters::choose(&app, &permit, choice, generation).await?;
+    let video = posters::choose(&app, &permit.only_if(precondition), choice, generation).await?;
     tagged(&app, &caller, &video).await
 }
 
 /// Use the automatic preview image again.
 #[utoipa::path(
     delete, path = route::CHOSEN_POSTER, tag = "videos", operation_id = "deletePoster",
-    params(("id" = VideoId, Path, description = "The id of the video.")),
+    params(("id" = VideoId, Path, description = "The id of the video."), Precondition),
     responses(
         (status = 200, description = "The video with its automatic preview image.", body = Video,
          headers(("etag" = String, description = "The new version of the video."))),
         (status = 404, description = "The video does not exist."),
         (status = 409, description = "The video is still being uploaded."),
+        (status = 412, description = "The video has a newer version."),
     )
 )]
 pub(super) async fn delete(
     State(app): State<Library>,
     Authorized { permit, caller, .. }: Authorized<Manage>,
+    precondition: Precondition,
 ) -> Result<Tagged, ApiError> {
-    let video = lifecycle::apply(&app, &permit, Event::PosterReset).await?;
+    let video = lifecycle::apply(&app, &permit.only_if(precondition), Event::PosterReset).await?;
     tagged(&app, &caller, &video).await
 }
 

@@ -19,12 +19,15 @@ use triton_http::{
 use triton_metadata::store::ListViewer;
 
 use super::video_list::owner_viewer;
-use crate::library::{
-    Library,
-    access::{Authorized, Manage, Viewer, view},
-    videos::{
-        details::{Edit, checked_selection},
-        duplicates::{self, File},
+use crate::{
+    base::http::etag::outdated,
+    library::{
+        Library,
+        access::{Authorized, Manage, Viewer, view},
+        videos::{
+            details::{Edit, checked_selection},
+            duplicates::{self, File},
+        },
     },
 };
 
@@ -38,6 +41,7 @@ use crate::library::{
         (status = 403, description = "You may not make this change to one of the videos."),
         (status = 404, description = "One of the videos, or the collection, does not exist."),
         (status = 409, description = "The collection is full, a video is still being uploaded, or a service is too old for this change."),
+        (status = 412, description = "One of the videos has a newer version."),
         (status = 507, description = "The videos do not fit into the quota of their new owner."),
     )
 )]
@@ -49,14 +53,15 @@ pub(super) async fn edit(
     if matches!(caller, Identity::Anonymous { .. }) {
         return Err(caller.refusal(""));
     }
-    let SelectionPatch { ids, set, dry_run } = patch?.0;
+    let SelectionPatch { ids, set, if_match, dry_run } = patch?.0;
     let ids = checked_selection(ids)?;
     let edit = Edit::check(&app, &caller, &ids, set).await?;
     let more_visible = edit.more_visible();
     if dry_run {
         return Ok((Some(Extension(Unaudited)), Json(ChangedVideos { items: Vec::new(), more_visible })));
     }
-    edit.commit(|_| Ok(())).await?;
+    let is_expected = |tag: &str| if_match.as_ref().is_none_or(|tags| tags.iter().any(|expected| expected == tag));
+    edit.commit(|tag| if is_expected(tag) { Ok(()) } else { Err(outdated()) }).await?;
     Ok((None, Json(ChangedVideos { items: views(&app, &caller, ids).await?, more_visible })))
 }
 

@@ -68,14 +68,14 @@ async fn with_position(
     authorized: Result<Authorized<Watch>, ApiError>,
     query: Result<Query<ShowQuery>, ApiError>,
 ) -> Result<Tagged, ApiError> {
-    let Authorized { video: Stored { value: record, revision }, collections, caller, .. } = authorized?;
+    let Authorized { video: Stored { value: record, .. }, collections, caller, .. } = authorized?;
     backlog::hurry(app, &record);
     let mut video = view_through(app, &caller, &record, &collections, query?.0.collection).await?;
     if let Some(person) = caller.viewer_id() {
         video.position_ms = watch_positions::find(app, person, &record).await?;
         video.saved = Some(entries::saved_by(app, person).await?.shortcuts.contains(&record.id));
     }
-    Ok(Tagged { video, revision })
+    Ok(Tagged::new(video, &record))
 }
 
 /// Change a video: its details, its home, its owner, and who may watch and download it.
@@ -86,7 +86,7 @@ async fn with_position(
     patch, path = route::VIDEO, tag = "videos", operation_id = "editVideo",
     params(
         ("id" = VideoId, Path, description = "The id of the video."), VersionQuery,
-        ("if-match" = Option<String>, Header, description = "The ETag of the version that you want to change. A list of ETags and `*` are allowed, too."),
+        Precondition,
     ),
     request_body = VideoPatch,
     responses(
@@ -106,7 +106,7 @@ pub(super) async fn edit(
     Json(patch): Json<VideoPatch>,
 ) -> Result<Tagged, ApiError> {
     let edit = Edit::check(&app, &caller, &[permit.id()], patch).await?.for_version(generation);
-    edit.commit(|revision| precondition.check(revision)).await?;
+    edit.commit(|tag| precondition.check(tag)).await?;
     tagged(&app, &caller, &videos::find(&app, permit.id()).await?).await
 }
 
@@ -114,18 +114,21 @@ pub(super) async fn edit(
 ///
 /// It is as before, with the same addresses and share links.
 #[utoipa::path(
-    post, path = route::RESTORE, tag = "videos", operation_id = "restoreVideo", params(("id" = VideoId, Path, description = "The id of the video.")),
+    post, path = route::RESTORE, tag = "videos", operation_id = "restoreVideo", params(("id" = VideoId, Path, description = "The id of the video."), Precondition),
     responses(
         (status = 200, description = "The restored video.", body = Video),
         (status = 404, description = "The video does not exist, or was deleted permanently."),
         (status = 409, description = "A form is still uploading the video."),
+        (status = 412, description = "The video has a newer version."),
     )
 )]
 pub(super) async fn restore(
     State(app): State<Library>,
     Authorized { permit, caller, .. }: Authorized<ManageDeleted>,
+    precondition: Precondition,
 ) -> Result<Tagged, ApiError> {
-    tagged(&app, &caller, &lifecycle::apply(&app, &permit.into_manage(), Event::Undeleted).await?).await
+    tagged(&app, &caller, &lifecycle::apply(&app, &permit.into_manage().only_if(precondition), Event::Undeleted).await?)
+        .await
 }
 
 /// Order all qualities of a video.

@@ -19,7 +19,7 @@ use triton_metadata::store::{CollectionListing, EntryListing};
 use triton_records::CollectionRecord;
 
 use crate::{
-    base::http::list_items,
+    base::http::{etag::Precondition, list_items},
     library::{
         access::{AuthorizedCollection, Manage, Own},
         channels,
@@ -126,21 +126,23 @@ async fn summary(
 /// A new audience applies to all videos whose home it is, and to lent ones. People who lose access have to stop watching
 /// within a few seconds. To add viewers or editors, you must manage all lent videos.
 #[utoipa::path(
-    patch, path = route::COLLECTION, tag = "collections", operation_id = "editCollection", params(("id" = CollectionId, Path, description = "The id of the collection.")),
+    patch, path = route::COLLECTION, tag = "collections", operation_id = "editCollection", params(("id" = CollectionId, Path, description = "The id of the collection."), Precondition),
     request_body = CollectionPatch,
     responses(
         (status = 200, description = "The changed collection.", body = Collection),
         (status = 404, description = "The collection does not exist."),
+        (status = 412, description = "The collection has a newer version."),
         (status = 422, description = "A person does not exist, or an editor or the owner lacks the role `creator`."),
     )
 )]
 pub(super) async fn edit(
     State(app): State<Teaching>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Manage>,
+    precondition: Precondition,
     headers: HeaderMap,
     Json(patch): Json<CollectionPatch>,
 ) -> Result<Json<Collection>, ApiError> {
-    let collection = collections::edit(&app, &caller, collection.id, &patch).await?;
+    let collection = collections::edit(&app, &caller, collection.id, &patch, &precondition).await?;
     if patch.takes_attendance == Some(false) {
         attendance::forget(&app, collection.id).await?;
     }
@@ -151,17 +153,19 @@ pub(super) async fn edit(
 ///
 /// Its links and the loans to it end. No video is deleted: each loses only this audience. This cannot be undone.
 #[utoipa::path(
-    delete, path = route::COLLECTION, tag = "collections", operation_id = "deleteCollection", params(("id" = CollectionId, Path, description = "The id of the collection.")),
+    delete, path = route::COLLECTION, tag = "collections", operation_id = "deleteCollection", params(("id" = CollectionId, Path, description = "The id of the collection."), Precondition),
     responses(
         (status = 204, description = "The collection is deleted."),
         (status = 404, description = "The collection does not exist."),
+        (status = 412, description = "The collection has a newer version."),
     )
 )]
 pub(super) async fn delete(
     State(app): State<Teaching>,
     AuthorizedCollection { collection, caller, .. }: AuthorizedCollection<Own>,
+    precondition: Precondition,
 ) -> Result<StatusCode, ApiError> {
-    collections::delete(&app, &caller, collection.id).await?;
+    collections::delete(&app, &caller, collection.id, &precondition).await?;
     attendance::forget(&app, collection.id).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -1,4 +1,5 @@
-import { forVersion, getCaptionVersion, request, videoUrl, type CaptionVersion } from '../client';
+import { forVersion, request, videoUrl } from '../client';
+import { getCaptionVersion, type CaptionVersion } from '../library/captions-and-poster';
 import { isConflict, RequestFailed } from '../problem';
 import type { TextKind } from '../video';
 

@@ -33,6 +33,13 @@ export function audienceOf(video: Pick<Video, 'visibility' | 'shared_with'>): Au
   return { visibility: video.visibility, shared_with: video.shared_with ?? { users: [], groups: [] } };
 }
 
+/** The server may list the people in another order. */
+export function isSameAudience(a: AudienceChoice, b: AudienceChoice): boolean {
+  const text = ({ visibility, shared_with }: AudienceChoice): string =>
+    JSON.stringify([visibility, shared_with.users.toSorted(), shared_with.groups.toSorted()]);
+  return text(a) === text(b);
+}
+
 export function audienceName(visibility: Visibility): string {
   return AUDIENCES[visibility].name();
 }

@@ -1,6 +1,7 @@
 /** Collections, the videos in them, and their hand-in links. */
 
-import { announce } from '../client';
+import { ifMatch, reloadVideo } from '../client';
+import { knownCollections, knownVideos } from '../known-records';
 import { api, bodyOf } from '../operations';
 import type { components, paths } from '../schema';
 import type { Video, VideoPage, VideoPatch } from '../video';
@@ -45,6 +46,10 @@ let lastChange: Promise<unknown> = Promise.resolve();
 
 export async function getCollection(id: string, signal?: AbortSignal): Promise<Collection> {
   await lastChange;
+  return readCollection(id, signal);
+}
+
+function readCollection(id: string, signal?: AbortSignal): Promise<Collection> {
   return bodyOf(api.GET('/api/v1/collections/{id}', { params: { path: { id } }, signal }));
 }
 
@@ -57,14 +62,17 @@ export function createCollection(collection: NewCollection): Promise<Collection>
   return bodyOf(api.POST('/api/v1/collections', { body: collection }));
 }
 
-export function changeCollection(id: string, changes: CollectionPatch): Promise<Collection> {
-  const changed = bodyOf(api.PATCH('/api/v1/collections/{id}', { params: { path: { id } }, body: changes }));
+/** Fails with status 412 unless the server still has the page's copy. A form names the `tag` with which it began. */
+export function changeCollection(id: string, body: CollectionPatch, tag?: string | null): Promise<Collection> {
+  const headers = (): Record<string, string> => ifMatch(tag ?? knownCollections.get(id)?.etag);
+  const send = (): Promise<Collection> => bodyOf(api.PATCH('/api/v1/collections/{id}', { params: { path: { id } }, headers: headers(), body }));
+  const changed = knownCollections.change([id], send, readCollection);
   lastChange = changed.catch(() => undefined);
   return changed;
 }
 
-export async function deleteCollection(id: string): Promise<void> {
-  await api.DELETE('/api/v1/collections/{id}', { params: { path: { id } } });
+export async function deleteCollection({ id, etag }: Collection): Promise<void> {
+  await knownCollections.change([id], () => api.DELETE('/api/v1/collections/{id}', { params: { path: { id } }, headers: ifMatch(etag) }), readCollection);
 }
 
 export async function pinCollection(id: string, isPinned: boolean): Promise<void> {
@@ -99,10 +107,12 @@ export async function removeEntry(id: string, videoId: string): Promise<void> {
 }
 
 /** Makes the same change to at most `SELECTION_MAX` videos. A dry run only checks it. */
-export async function changeVideos(ids: string[], set: VideoPatch, dry_run = false): Promise<ChangedVideos> {
-  const changed = await bodyOf(api.PATCH('/api/v1/videos', { body: { ids, set, dry_run } }));
-  changed.items.forEach(announce);
-  return changed;
+export function changeVideos(ids: string[], set: VideoPatch, dry_run = false): Promise<ChangedVideos> {
+  const send = (): Promise<ChangedVideos> => {
+    const tags = ids.flatMap((id) => knownVideos.get(id)?.etag ?? []);
+    return bodyOf(api.PATCH('/api/v1/videos', { body: { ids, set, dry_run, if_match: tags.length === ids.length ? tags : undefined } }));
+  };
+  return knownVideos.change(ids, send, reloadVideo);
 }
 
 /** Like `changeVideos`, for any number of videos. */

@@ -1,6 +1,7 @@
-/** The requests that cut a video and change its file. */
+/** The requests that cut a video, change its file, and destroy it. */
 
-import { announce, request } from '../client';
+import { alterVideo, ifMatch, reloadVideo, request, videoUrl } from '../client';
+import { knownVideos } from '../known-records';
 import { api, bodyOf, PATIENCE_MS } from '../operations';
 import type { components } from '../schema';
 import type { Video } from '../video';
@@ -26,31 +27,30 @@ export function getWaveform(id: string, piece: number, signal: AbortSignal): Pro
 }
 
 export function saveCuts(id: string, keep: TimeRange[], generation: number | undefined): Promise<Video> {
-  return changed(api.PUT('/api/v1/videos/{id}/cuts', { params: { path: { id }, query: { generation } }, body: { keep } }));
+  return alterVideo(id, (headers) => bodyOf(api.PUT('/api/v1/videos/{id}/cuts', { params: { path: { id }, query: { generation } }, body: { keep }, headers })));
 }
 
 export function undoCuts(id: string): Promise<Video> {
-  return changed(api.DELETE('/api/v1/videos/{id}/cuts', { params: { path: { id } } }));
+  return alterVideo(id, (headers) => bodyOf(api.DELETE('/api/v1/videos/{id}/cuts', { params: { path: { id } }, headers })));
 }
 
 export function chooseSound(id: string, mended: boolean): Promise<Video> {
-  return changed(api.PUT('/api/v1/videos/{id}/sound', { params: { path: { id } }, body: { mended } }));
+  return alterVideo(id, (headers) => bodyOf(api.PUT('/api/v1/videos/{id}/sound', { params: { path: { id } }, body: { mended }, headers })));
 }
 
 export function cancelReplacement(id: string): Promise<Video> {
-  return changed(api.DELETE('/api/v1/videos/{id}/file', { params: { path: { id } } }));
+  return alterVideo(id, (headers) => bodyOf(api.DELETE('/api/v1/videos/{id}/file', { params: { path: { id } }, headers })));
 }
 
 export function restoreFormerFile(id: string, file: string): Promise<Video> {
-  return changed(api.POST('/api/v1/videos/{id}/former-files/{file}/restore', { params: { path: { id, file } } }));
+  return alterVideo(id, (headers) => bodyOf(api.POST('/api/v1/videos/{id}/former-files/{file}/restore', { params: { path: { id, file } }, headers })));
 }
 
 export function deleteFormerFile(id: string, file: string): Promise<Video> {
-  return changed(api.DELETE('/api/v1/videos/{id}/former-files/{file}', { params: { path: { id, file } } }));
+  return alterVideo(id, (headers) => bodyOf(api.DELETE('/api/v1/videos/{id}/former-files/{file}', { params: { path: { id, file } }, headers })));
 }
 
-async function changed(call: Promise<{ data?: Video; response: Response }>): Promise<Video> {
-  const video = await bodyOf(call);
-  announce(video);
-  return video;
+/** Fails with status 412 if somebody has restored the video since the trash listed it. */
+export async function deleteVideoForGood({ id, etag }: Video): Promise<void> {
+  await knownVideos.change([id], () => request(`${videoUrl(id)}?now=true`, { method: 'DELETE', headers: ifMatch(etag) }), reloadVideo);
 }

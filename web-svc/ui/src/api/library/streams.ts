@@ -1,6 +1,7 @@
 /** Streams: rooms that are set up once, and whose broadcasts become videos. */
 
 import { listAll } from './collections';
+import { ifMatch } from '../client';
 import { api, bodyOf } from '../operations';
 import type { components } from '../schema';
 
@@ -27,8 +28,9 @@ export function getStream(id: string, signal?: AbortSignal): Promise<Stream> {
   return bodyOf(api.GET('/api/v1/streams/{id}', { params: { path: { id } }, signal }));
 }
 
-export function changeStream(id: string, changes: StreamPatch): Promise<Stream> {
-  return bodyOf(api.PATCH('/api/v1/streams/{id}', { params: { path: { id } }, body: changes }));
+/** Fails with status 412 if somebody has changed the stream since. */
+export function changeStream({ id, etag }: Stream, changes: StreamPatch): Promise<Stream> {
+  return bodyOf(api.PATCH('/api/v1/streams/{id}', { params: { path: { id } }, headers: ifMatch(etag), body: changes }));
 }
 
 /** The answer has the new key. */
@@ -40,8 +42,8 @@ export function reopenStream(id: string): Promise<Stream> {
   return bodyOf(api.POST('/api/v1/streams/{id}/reopen', { params: { path: { id } } }));
 }
 
-export async function deleteStream(id: string): Promise<void> {
-  await api.DELETE('/api/v1/streams/{id}', { params: { path: { id } } });
+export async function deleteStream({ id, etag }: Stream): Promise<void> {
+  await api.DELETE('/api/v1/streams/{id}', { params: { path: { id } }, headers: ifMatch(etag) });
 }
 
 export async function listStreamLinks(id: string): Promise<StreamLink[]> {

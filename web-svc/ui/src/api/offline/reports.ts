@@ -120,6 +120,6 @@ async function withFreshGrant(url: string): Promise<string> {
   const [, id, query] = /\/g\/.*\/([^/]+)\/played(.*)$/.exec(url) ?? [];
   // Guests cannot read the video at this address, so they keep their grant.
   const found = id && session.user ? await getVideo(id).catch(() => null) : null;
-  const fresh = found?.video.playback?.played;
+  const fresh = found?.playback?.played;
   return fresh ? fresh + query : url;
 }

@@ -23,7 +23,7 @@
   });
 
   async function remove(): Promise<void> {
-    await deleteCollection(id);
+    await deleteCollection(collection);
     void pins.load();
     toaster.show(m.collections_deleted({ title }));
     navigation.replace('/collections');

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { ChevronLeft } from 'lucide';
   import { onMount, tick, untrack } from 'svelte';
-  import type { TaggedVideo } from '../../api/client';
+  import type { Video } from '../../api/video';
   import { isPlayable } from '../../api/video';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
@@ -30,7 +30,7 @@
   const watched = new WatchedVideo(untrack(() => id));
   const loading = new Attempt();
   /** The state of the video from which the form starts. */
-  let start: TaggedVideo | null = $state.raw(null);
+  let start: Video | null = $state.raw(null);
 
   onMount(() => {
     dropPrepared(id);
@@ -54,7 +54,7 @@
 
 {#if loading.error}
   <Notice error={loading.error} />
-{:else if start && !start.video.can_manage}
+{:else if start && !start.can_manage}
   <EmptyState title={m.shell_not_allowed()}>
     <a class="button primary" href={watchPath(id)}>{m.edit_back()}</a>
   </EmptyState>

@@ -1,6 +1,5 @@
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
-  import type { TaggedVideo } from '../../api/client';
   import { DESCRIPTION_CHARS_MAX, generationOf, TITLE_CHARS_MAX, type Video } from '../../api/video';
   import Notice from '../../components/feedback/Notice.svelte';
   import { launch } from '../../utilities/routing/launch';
@@ -15,7 +14,7 @@
   import TimeField from '../../components/fields/TimeField.svelte';
 
   interface Props {
-    start: TaggedVideo;
+    start: Video;
     /** The video as it is now. */
     latest: Video;
     onDone(): void;
@@ -38,7 +37,7 @@
 
   onMount(() => {
     if (form.isUnsaved) toaster.show(m.errors_text_restored());
-    const path = editPath(start.video.id);
+    const path = editPath(start.id);
     if (!location.hash) first?.focus();
     navigation.beforeLeaving = () => form.saveBeforeLeaving();
     return () => {
@@ -96,7 +95,7 @@
     />
   </div>
   <p class="muted">{m.sharing_who_now({ who: whoCanWatch(latest) })}. {#if latest.home && !launch.token}{m.sharing_home_adds()}{/if}</p>
-  {#if !launch.token}<Audience value={form.audience} home={latest.home} owner={start.video.owner} onChange={(value) => (form.audience = value)} />{/if}
+  {#if !launch.token}<Audience value={form.audience} home={latest.home} owner={start.owner} onChange={(value) => (form.audience = value)} />{/if}
   {#if form.newer}
     {const { title, description, visibility, tags } = $derived(form.newer)}
     <div class="notice warning" role="alert">

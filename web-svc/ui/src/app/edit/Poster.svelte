@@ -1,6 +1,6 @@
 <script lang="ts">
   import { Image } from 'lucide';
-  import type { PosterChoice } from '../../api/client';
+  import type { PosterChoice } from '../../api/library/captions-and-poster';
   import type { Video } from '../../api/video';
   import Thumbnail from '../../video/cards/Thumbnail.svelte';
   import Dialog from '../../components/Dialog.svelte';

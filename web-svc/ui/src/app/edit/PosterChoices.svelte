@@ -1,7 +1,7 @@
 <script lang="ts">
   import { Upload } from 'lucide';
   import { untrack } from 'svelte';
-  import type { PosterChoice } from '../../api/client';
+  import type { PosterChoice } from '../../api/library/captions-and-poster';
   import { explain, RequestFailed, type Explanation } from '../../api/problem';
   import { generationOf, type Video } from '../../api/video';
   import { followStoryboard, spreadFrames, type Storyboard } from '../../video/cards/storyboard';

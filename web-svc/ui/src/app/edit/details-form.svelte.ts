@@ -1,7 +1,7 @@
 /** The texts, the tags, the times and the audience of a video while somebody edits them. */
 
 import { audienceOf, type AudienceChoice } from '../../api/library/audiences';
-import { changeVideo, getVideo, type TaggedVideo } from '../../api/client';
+import { changeVideo, getVideo } from '../../api/client';
 import { explain, isConflict, isOutdated, type Explanation } from '../../api/problem';
 import { generationOf, type Video, type VideoPatch } from '../../api/video';
 import { Attempt } from '../../api/attempt.svelte';
@@ -12,7 +12,7 @@ import { m } from '../../paraglide/messages';
 type Facts = Pick<Video, 'tags' | 'recorded_at' | 'available_from' | 'available_until'>;
 type Details = Pick<Video, 'title' | 'description' | 'visibility' | 'shared_with'> & Facts;
 
-/** Processing also changes the video, so saving may need several attempts. */
+/** Other changes, such as a cut, also give the video a new tag. So saving may need several attempts. */
 const TRIES_MAX = 5;
 
 /** After a failure that the person has seen, leaving waits only this long for another attempt. The form keeps its text. */
@@ -31,24 +31,24 @@ export class DetailsForm {
   readonly saving: Attempt = new Attempt();
 
   /** The video as it was loaded. Later changes of the video must not overwrite what somebody types. */
-  #base: TaggedVideo;
+  #base: Video;
   /** The version of the video whose times the typed chapters have. */
   #generation: number | undefined;
   #running: Promise<boolean> | null = null;
   /** True if the person has seen why the form could not be saved. */
   #isExplained = false;
 
-  constructor(start: TaggedVideo) {
+  constructor(start: Video) {
     this.#base = start;
     this.reset();
-    const unsent = unsentDetails(start.video);
+    const unsent = unsentDetails(start);
     Object.assign(this, unsent?.texts);
-    if (unsent?.isOutdated) this.newer = start.video;
+    if (unsent?.isOutdated) this.newer = start;
   }
 
   /** Returns the form with the changes that somebody could not save before, or else a new one. */
-  static open(start: TaggedVideo): DetailsForm {
-    const { id } = start.video;
+  static open(start: Video): DetailsForm {
+    const { id } = start;
     const kept = unsaved.get(id);
     unsaved.delete(id);
     // The last attempt may have succeeded after all.
@@ -60,27 +60,27 @@ export class DetailsForm {
   }
 
   get isUnsaved(): boolean {
-    return !isSame(this.#typed, this.#base.video);
+    return !isSame(this.#typed, this.#base);
   }
 
   /** Lets the typed texts outlast this tab. */
   keepTexts(): void {
     // The kept texts must go on naming the former version, until the person has decided.
-    if (!this.newer) keepDetails(this.#base.video.id, this.#typed, this.#base.video);
+    if (!this.newer) keepDetails(this.#base.id, this.#typed, this.#base);
   }
 
   /** Takes the chapters of a new version, such as a cut. If somebody has typed a description, saving shows the conflict instead. */
   followDescription(latest: Video): void {
     const { description, playback } = latest;
-    if (this.description !== this.#base.video.description) return;
-    this.#base = { ...this.#base, video: { ...this.#base.video, description, playback } };
+    if (this.description !== this.#base.description) return;
+    this.#base = { ...this.#base, description, playback };
     this.#generation = generationOf(latest);
     this.description = description;
   }
 
   /** Shows the last known version of the video again. */
   reset(): void {
-    const { video } = this.#base;
+    const video = this.#base;
     this.title = video.title;
     this.description = video.description;
     this.#generation = generationOf(video);
@@ -114,13 +114,13 @@ export class DetailsForm {
   /** Call this when the form disappears. Returns true if it keeps unsaved changes for the next time. */
   close(): boolean {
     const { isUnsaved } = this;
-    if (isUnsaved) unsaved.set(this.#base.video.id, this);
+    if (isUnsaved) unsaved.set(this.#base.id, this);
     return isUnsaved;
   }
 
   /** The video as the form shows them. */
   get #typed(): Details {
-    return { title: this.title.trim() || this.#base.video.title, description: this.description.trim(), ...this.audience, ...this.facts };
+    return { title: this.title.trim() || this.#base.title, description: this.description.trim(), ...this.audience, ...this.facts };
   }
 
   async #saveOnce(): Promise<boolean> {
@@ -133,7 +133,7 @@ export class DetailsForm {
 
   /** The server cannot move chapters to another file. The person checks them, and the next attempt is for that file. */
   #explain(failure: unknown): Explanation {
-    const latest = generationOf(this.#base.video);
+    const latest = generationOf(this.#base);
     if (!isConflict(failure) || !this.#generation || latest === this.#generation) return explain(failure);
     this.#generation = latest;
     return { what: m.edit_other_file(), why: null, todo: m.edit_other_file_hint(), reference: null };
@@ -141,26 +141,26 @@ export class DetailsForm {
 
   /** If somebody else has changed the texts in the meantime, the page shows them and keeps what was typed. */
   async #saveUnlessOutdated(): Promise<void> {
-    const { id } = this.#base.video;
+    const { id } = this.#base;
     for (let attempt = 1; ; attempt += 1) {
       try {
         const sent = this.#typed;
-        const { tag } = await changeVideo(id, patchOf(sent, this.#base.video), this.#base.tag, this.#generation);
-        this.#base = { video: { ...this.#base.video, ...sent }, tag };
+        const { etag } = await changeVideo(id, patchOf(sent, this.#base), this.#base.etag, this.#generation);
+        this.#base = { ...this.#base, ...sent, etag };
         this.keepTexts();
         return;
       } catch (failure) {
         if (!isOutdated(failure) || attempt >= TRIES_MAX) throw failure;
       }
       const latest = await getVideo(id);
-      if (generationOf(latest.video) !== this.#generation) this.followDescription(latest.video);
+      if (generationOf(latest) !== this.#generation) this.followDescription(latest);
       const before = this.#base;
       this.#base = latest;
       // Processing finds the time of the recording. That is no conflict, and must not replace a typed time.
-      const { recorded_at } = this.#base.video;
-      if (this.facts.recorded_at === factsOf(before.video).recorded_at) this.facts = factsOf({ ...this.facts, recorded_at });
-      if (!isSame({ ...before.video, recorded_at }, this.#base.video)) {
-        this.newer = this.#base.video;
+      const { recorded_at } = this.#base;
+      if (this.facts.recorded_at === factsOf(before).recorded_at) this.facts = factsOf({ ...this.facts, recorded_at });
+      if (!isSame({ ...before, recorded_at }, this.#base)) {
+        this.newer = this.#base;
         return;
       }
     }

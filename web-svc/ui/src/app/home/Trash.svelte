@@ -1,7 +1,8 @@
 <script lang="ts">
   import { Trash2 } from 'lucide';
   import { untrack } from 'svelte';
-  import { deleteVideo, deleteVideoForGood, restoreVideo } from '../../api/client';
+  import { deleteVideo, restoreVideo } from '../../api/client';
+  import { deleteVideoForGood } from '../../api/library/editing';
   import type { Video } from '../../api/video';
   import LoadMore from '../../video/lists/LoadMore.svelte';
   import SkeletonCards from '../../video/cards/SkeletonCards.svelte';
@@ -53,9 +54,9 @@
   }
 
   async function deleteForGood(): Promise<void> {
-    const id = doomed?.id;
-    if (!id || !(await deleting.run(() => deleteVideoForGood(id)))) return;
-    list?.remove(id);
+    const video = doomed;
+    if (!video || !(await deleting.run(() => deleteVideoForGood(video)))) return;
+    list?.remove(video.id);
     asking = false;
   }
 </script>

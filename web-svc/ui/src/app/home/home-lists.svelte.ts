@@ -148,7 +148,7 @@ async function listBegunHere(): Promise<Page<SeenVideo>> {
   const found = await Promise.all(
     begun.slice(0, LOCAL_VIDEOS).map(async ({ id, position_ms, watched_at }) => {
       try {
-        return { video: (await getVideo(id)).video, position_ms, watched_at };
+        return { video: await getVideo(id), position_ms, watched_at };
       } catch (error) {
         const status = error instanceof RequestFailed ? error.problem.status : 0;
         if (status === 404) forgetLocalPosition(id);

@@ -263,7 +263,7 @@ function chunkHeaders(offset: number, len_bytes: number | null): Record<string, 
 
 async function hasBecomeVideo(id: string): Promise<boolean> {
   try {
-    const { video } = await getVideo(id);
+    const video = await getVideo(id);
     return video.state !== 'uploading' && !video.deleted_at;
   } catch (error) {
     if (isGone(error)) return false;

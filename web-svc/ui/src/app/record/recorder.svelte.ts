@@ -109,7 +109,7 @@ class Recorder {
     if (!id || (this.collection && destinations.get(this.collection)?.allow_comments)) return;
     this.isAllowingQuestions = true;
     // After a failure, the page says that comments are off, and offers to turn them on.
-    await changeVideo(id, { allow_comments: true }, null).catch(() => undefined);
+    await changeVideo(id, { allow_comments: true }).catch(() => undefined);
     this.isAllowingQuestions = false;
   }
 

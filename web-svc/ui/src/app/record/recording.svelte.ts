@@ -236,7 +236,7 @@ export class Recording {
 /** During an upgrade, an older web service may have created the upload. It ignores `released`, and would publish the recording. */
 async function requireDraft(id: string): Promise<void> {
   try {
-    const { video } = await getVideo(id);
+    const video = await getVideo(id);
     if (video.audience?.withheld !== 'draft') throw new RequestFailed({ type: 'about:blank', title: '', status: 503 });
   } catch (error) {
     await deleteUpload(id).catch(() => undefined);

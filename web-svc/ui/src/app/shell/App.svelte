@@ -135,7 +135,13 @@
   function startAnew(): void {
     if (recordingStatus.label) navigation.go('/record');
     else if (uploadStatus.sending) navigation.go('/upload');
-    else if (!navigation.beforeLeaving) setTimeout(() => location.reload(), Math.max(0, RELOAD_PAUSE_MS - performance.now()));
+    else if (!navigation.beforeLeaving) setTimeout(reload, Math.max(0, RELOAD_PAUSE_MS - performance.now()));
+  }
+
+  /** Somebody whose request was refused signs in, and then finds their text again. */
+  function reload(): void {
+    if (session.wasRefused && session.signedOut && !launch.token && window === top) location.assign(loginPath(navigation.path));
+    else location.reload();
   }
 
   // The sign-in page sets up a demanded second factor. Recordings and unsaved forms stay, and offer to sign in.

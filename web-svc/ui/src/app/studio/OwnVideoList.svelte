@@ -1,5 +1,5 @@
 <script lang="ts">
-  import {
+  import { Check,
     AtSign,
     Captions,
     ChevronDown,
@@ -39,7 +39,7 @@
   import FilterBar from './FilterBar.svelte';
   import { getOwnVideos, isByRecording, sectionsOf, type OwnVideos } from './own-videos';
   import SelectionDialog, { type VideoPart } from './SelectionDialog.svelte';
-  import { download, VideoChanges } from './video-changes';
+  import { download, reportFailure, VideoChanges } from './video-changes';
   import VideoPanel from './VideoPanel.svelte';
   import VideoRow from './VideoRow.svelte';
   import VideoTable from './VideoTable.svelte';
@@ -143,6 +143,9 @@
 
   function entriesOf(video: Video): MenuEntry[] {
     const others: MenuEntry[] = video.download ? [{ label: m.watch_download(), icon: Download, onSelect: () => download([video]) }] : [];
+    const publish = (): Promise<void> =>
+      changes.saveWithUndo([video], () => ({ released: true }), () => ({ released: false }), m.upload_published({ count: 1 }));
+    if (video.audience?.withheld === 'draft') others.unshift({ label: m.upload_publish(), icon: Check, onSelect: () => void publish().catch(reportFailure) });
     return videoEntries(video, list, others);
   }
 

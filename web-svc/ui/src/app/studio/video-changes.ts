@@ -81,7 +81,7 @@ export class VideoChanges {
 
   /** Loads videos whose audience has changed through a loan. After an error, the list keeps the former audience. */
   async refresh(videos: Video[]): Promise<void> {
-    await this.#each(videos, async ({ id }) => this.#list().replace((await getVideo(id)).video));
+    await this.#each(videos, async ({ id }) => this.#list().replace(await getVideo(id)));
   }
 
   /** Shows videos that have entered or left a collection. Nobody can return videos to a collection that they do not know. */

@@ -1,7 +1,7 @@
 <!-- Offers a picture for the videos that wait for their maker, and then publishes them. -->
 <script lang="ts">
   import { Attempt } from '../../api/attempt.svelte';
-  import { choosePoster } from '../../api/client';
+  import { choosePoster } from '../../api/library/captions-and-poster';
   import { changeVideos, SELECTION_MAX } from '../../api/library/collections';
   import { isPlayable } from '../../api/video';
   import Notice from '../../components/feedback/Notice.svelte';

@@ -1,8 +1,11 @@
 <script lang="ts">
   import { Check, ListChecks, Pause, Pencil, Play, X } from 'lucide';
   import { tick, untrack } from 'svelte';
-  import { getVideo } from '../../api/client';
-  import { RequestFailed } from '../../api/problem';
+  import { getVideo, reloadVideo } from '../../api/client';
+  import { changeAllVideos } from '../../api/library/collections';
+  import { toaster } from '../../utilities/toast.svelte';
+  import { whenTabReturns } from '../../api/known-records';
+  import { explain, RequestFailed } from '../../api/problem';
   import { isPlayable } from '../../api/video';
   import Dialog from '../../components/Dialog.svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
@@ -72,7 +75,8 @@
   const editableSet = $derived(new Set(editable));
   const selected = $derived.by(() => {
     const left = chosen.filter((item) => editableSet.has(item) && (!item.wasThere || chosen.length === 1));
-    return left.length === 0 && isWide ? editable.slice(0, 1) : left;
+    if (left.length > 0 || !isWide) return left;
+    return queue.newest && editableSet.has(queue.newest) ? [queue.newest] : editable.slice(0, 1);
   });
   const selectedSet = $derived(new Set(selected));
   const edited = $derived(isWide ? selected : opened.filter((item) => editableSet.has(item)));
@@ -89,6 +93,18 @@
     if (session.mayUpload) void queue.restore();
   });
 
+  // People type the details of the file that they have just added.
+  $effect(() => {
+    if (queue.newest) chosen = [];
+  });
+
+  // Another tab may have changed the videos of the form.
+  $effect(() => {
+    const reload = (): void => edited.slice(0, ROWS_STEP).forEach(({ video }) => video && void reloadVideo(video.id));
+    untrack(reload);
+    return whenTabReturns(reload);
+  });
+
   // Their audience may have changed on another page.
   $effect(() => {
     if (session.mayUpload && homeIds) for (const id of homeIds.split(',')) untrack(() => void refreshHome(id));
@@ -103,8 +119,16 @@
     // The other videos show the audience of the collection itself.
     for (const item of rows) {
       if (item.collection !== id || !item.latest || !describeOwn(item.latest)) continue;
-      item.latest = await getVideo(item.latest.id).then(({ video }) => video, () => null);
+      item.latest = await getVideo(item.latest.id).catch(() => null);
     }
+  }
+
+  /** People often turn this on just after they have added their files. */
+  function choosePublishing(isLater: boolean): void {
+    publishLater.isOn = isLater;
+    const added = queue.items.filter(({ key }) => queue.newest && key >= queue.newest.key);
+    const videos = added.flatMap(({ id, wasThere }) => (id && !wasThere ? [{ id }] : []));
+    if (isLater) changeAllVideos(videos, { released: false }).catch((error: unknown) => toaster.show(explain(error).what));
   }
 
   function browse(item: UploadItem | null = null): void {
@@ -230,7 +254,7 @@
         <DropZone bind:this={dropZone} {collection} onBrowse={() => browse()} />
       </section>
       {#if isWide && edited.length > 0}
-        <aside class={['details', { beside: items.length > SHORT_LIST }]} aria-label={m.upload_details()}>
+        <aside class={['details', { beside: items.length > SHORT_LIST }]} aria-label={m.upload_details()} inert={queue.reading > 0}>
           <div class="details-head"><h2>{detailsTitle}</h2>{@render saved()}</div>
           <UploadDetails items={edited} />
         </aside>
@@ -268,7 +292,7 @@
 
 {#snippet publishSwitch()}
   {#if !launch.token}
-    <label class="check-row publish-later"><input class="switch" type="checkbox" role="switch" bind:checked={publishLater.isOn} />{m.upload_publish_later()}</label>
+    <label class="check-row publish-later"><input class="switch" type="checkbox" role="switch" bind:checked={() => publishLater.isOn, choosePublishing} />{m.upload_publish_later()}</label>
   {/if}
 {/snippet}
 

@@ -49,6 +49,7 @@
 <div class="details">
   {#if error}<Notice {error} />{/if}
   {#if single}
+    <p class="hint">{m.upload_details_file({ name: single.name })}</p>
     <label class="field">
       {m.upload_name()}
       <input

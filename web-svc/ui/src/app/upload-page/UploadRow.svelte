@@ -93,7 +93,7 @@
 
   async function share(id: string): Promise<void> {
     await item.draft.save();
-    await shareVideo(id, { onChange: (changed) => item.draft.takeAudience(changed) });
+    await shareVideo(id);
   }
 
   /** From the file, until the server has a poster. */

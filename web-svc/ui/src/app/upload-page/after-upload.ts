@@ -1,6 +1,6 @@
 /** The requests that follow a complete upload. None of them can make it fail. */
 
-import { putCaption, type NewCaption } from '../../api/client';
+import { putCaption, type NewCaption } from '../../api/library/captions-and-poster';
 import { api, bodyOf } from '../../api/operations';
 import { explain } from '../../api/problem';
 import type { Video } from '../../api/video';

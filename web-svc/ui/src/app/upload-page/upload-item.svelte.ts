@@ -1,6 +1,7 @@
 /** One file on its way to the server, and then the video that it has become. */
 
-import { deleteUpload, getVideo, retryVideo, type NewCaption } from '../../api/client';
+import { deleteUpload, getVideo, retryVideo } from '../../api/client';
+import { type NewCaption } from '../../api/library/captions-and-poster';
 import { explain, isGone, RequestFailed, statusOf, type Explanation } from '../../api/problem';
 import { isActive, type Video } from '../../api/video';
 import { titleFromFileName } from '../../video/file-sender/file-title';
@@ -222,7 +223,7 @@ export class UploadItem {
         });
       });
       if (!isCurrent()) return;
-      const { video } = await untilAnswered(() => getVideo(id), this);
+      const video = await untilAnswered(() => getVideo(id), this);
       if (this.captions.length > 0) this.captionProblems = await sendCaptions(video, this.captions);
       if (!isCurrent()) return;
       this.#receive(video);
@@ -247,7 +248,7 @@ export class UploadItem {
     if (!this.id) return;
     try {
       await retryVideo(this.id);
-      this.#receive((await getVideo(this.id)).video);
+      this.#receive(await getVideo(this.id));
     } catch (error) {
       this.error = explain(error);
     }
@@ -258,7 +259,7 @@ export class UploadItem {
     const { id } = this;
     if (!id || this.stage !== 'received') return;
     try {
-      const { video } = await untilAnswered(() => getVideo(id));
+      const video = await untilAnswered(() => getVideo(id));
       if (!this.video) this.draft.load(video);
       this.collection = video.collection ?? null;
       this.#receive(video);
@@ -285,7 +286,7 @@ export class UploadItem {
     if (!id || this.wasThere) return;
     forgetUpload(id);
     // The row may come from a frozen tab, which has finished the upload since.
-    if (!this.file && (await getVideo(id).catch(() => null))?.video.state !== 'uploading') return;
+    if (!this.file && (await getVideo(id).catch(() => null))?.state !== 'uploading') return;
     await deleteUpload(id).catch(() => undefined);
   }
 

@@ -32,6 +32,8 @@ function tooManyRow(count: number, collection: string | null): UploadItem {
 
 export class UploadQueue {
   items: UploadItem[] = $state.raw([]);
+  /** The first file of the last choice. */
+  newest: UploadItem | null = $state.raw(null);
   /** The paths of the chosen files that get no row. */
   leftOut: { captions: string[]; others: string[] } = $state.raw({ captions: [], others: [] });
   /** The number of choices whose files are not in the list yet. */
@@ -100,6 +102,7 @@ export class UploadQueue {
     const unreadableRows = unreadable.map((path) => refusedRow(path, m.upload_not_read(), m.upload_not_read_hint(), collection));
     this.items = this.items.concat(unreadableRows, fits ? added : [tooManyRow(added.length, collection)]);
 
+    if (fits && added[0]) this.newest = added[0];
     this.leftOut = { captions: union(this.leftOut.captions, strayCaptions), others: union(this.leftOut.others, others) };
     if (groups.length === 0 && (paths || files.length > 0)) toaster.show(m.collect_no_videos());
 

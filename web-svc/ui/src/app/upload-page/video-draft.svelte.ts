@@ -1,8 +1,8 @@
 /** Title, description, tags and audience of a video while somebody writes them. Saves them without a button. */
 
-import { audienceOf, type AudienceChoice } from '../../api/library/audiences';
+import { audienceOf, isSameAudience, type AudienceChoice } from '../../api/library/audiences';
 import { changeVideo } from '../../api/client';
-import { explain, noAnswer, statusOf, type Explanation } from '../../api/problem';
+import { explain, isOutdated, noAnswer, statusOf, type Explanation } from '../../api/problem';
 import { tagsOf, type Video, type VideoPatch, type Visibility } from '../../api/video';
 import { launch } from '../../utilities/routing/launch';
 import { site } from '../../components/branding/site.svelte';
@@ -30,6 +30,10 @@ function startingVisibility(): Visibility {
   return launch.token ? 'private' : (site.current.default_visibility ?? 'private');
 }
 
+function detailsOf(video: Video): Details {
+  return { title: video.title, description: video.description, tags: tagsOf(video), ...audienceOf(video) };
+}
+
 export class VideoDraft {
   details: Details = $state.raw(EMPTY);
   error: Explanation | null = $state.raw(null);
@@ -41,6 +45,8 @@ export class VideoDraft {
   #saved: Details = $state.raw(EMPTY);
   #id: string | null = $state(null);
   #isSaving = false;
+  #isSending = false;
+  #latest: Video | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(title: string, visibility: Visibility = startingVisibility()) {
@@ -61,17 +67,25 @@ export class VideoDraft {
   /** Continues with the details of a video that the server has already. */
   load(video: Video): void {
     this.#id = video.id;
-    this.#saved = { title: video.title, description: video.description, tags: tagsOf(video), ...audienceOf(video) };
+    this.#saved = detailsOf(video);
     const unsent = unsentDetails(video);
     this.details = { ...this.#saved, ...(unsent?.isOutdated ? {} : unsent?.texts), ...this.edits };
     void this.save();
   }
 
-  /** Shows an audience that another part of the page has saved. */
-  takeAudience(video: Video): void {
-    const audience = audienceOf(video);
-    this.#saved = { ...this.#saved, ...audience };
-    this.details = { ...this.details, ...audience };
+  /** Takes the details that somebody has saved elsewhere. The person's unsaved description and tags join them. */
+  follow(video: Video): void {
+    this.#latest = video;
+    if (this.#isSending || video.id !== this.#id) return;
+    const [before, mine, theirs] = [this.#saved, this.#changes(), detailsOf(video)];
+    const news: Partial<Details> = isSameAudience(theirs, before) ? {} : audienceOf(video);
+    if (theirs.title !== before.title.trim()) news.title = theirs.title;
+    if (theirs.description !== before.description.trim()) news.description = theirs.description;
+    if (theirs.tags.join('\n') !== before.tags.join('\n')) news.tags = theirs.tags;
+    this.#saved = { ...before, ...news };
+    if (news.description && mine.description) news.description += `\n\n${mine.description}`;
+    if (news.tags && mine.tags) news.tags = [...new Set([...news.tags, ...mine.tags.filter((tag) => !before.tags.includes(tag))])];
+    this.details = { ...this.details, ...news };
   }
 
   /** The video has entered a collection, where it starts as private. */
@@ -117,6 +131,7 @@ export class VideoDraft {
       // Somebody may have gone on typing.
       if (!this.isSaved) this.#saveAfter(PAUSE_MS);
     } catch (error) {
+      if (isOutdated(error)) this.#startOver();
       if (isWorthRetrying(statusOf(error))) this.#saveAfter(RETRY_MS);
       else this.error = explain(error);
     }
@@ -129,10 +144,19 @@ export class VideoDraft {
     const sent = this.details;
     if (!id || this.isSaved) return;
     if (connection.isLost) throw noAnswer();
-    await changeVideo(id, changes, null);
+    this.#isSending = true;
+    await changeVideo(id, changes).finally(() => (this.#isSending = false));
     this.#saved = { ...sent, title: changes.title ?? this.#saved.title };
     keepDetails(id, this.details, this.#saved);
     if (this.isSaved) this.edits = {};
+  }
+
+  /** The video has changed elsewhere. The person has to see that before they choose its audience again. */
+  #startOver(): void {
+    this.details = { ...this.details, visibility: this.#saved.visibility, shared_with: this.#saved.shared_with };
+    if (this.#latest) this.follow(this.#latest);
+    this.edits = {};
+    this.#saveAfter(RETRY_MS);
   }
 
   #saveAfter(pause_ms: number): void {

@@ -27,7 +27,7 @@
   async function toggle(): Promise<void> {
     // An undo runs after this notice has gone, and its props with it.
     const [id, report, releases] = [video.id, onChange, !isReleased];
-    const set = async (released: boolean): Promise<void> => report((await changeVideo(id, { released }, null)).video);
+    const set = async (released: boolean): Promise<void> => report(await changeVideo(id, { released }));
     await set(releases);
     if (releases) toaster.show(m.collections_released({ count: 1 }), () => set(false));
   }
@@ -41,7 +41,7 @@
     {#if mustWait}<p>{m.collections_release_later()}</p>{/if}
   </div>
   <button class={['button', { primary: !video.hand_in }]} type="button" disabled={mustWait} onclick={() => void attempt.run(toggle)}>
-    {isReleased ? m.collections_unrelease() : m.collections_release()}
+    {#if !video.hand_in}{m.upload_publish()}{:else}{isReleased ? m.collections_unrelease() : m.collections_release()}{/if}
   </button>
 </div>
 {#if attempt.error}<Notice error={attempt.error} />{/if}

@@ -52,7 +52,7 @@
 
   // App.svelte creates the page anew for each video.
   const prepared = untrack(() => takePrepared(id));
-  const watched = new WatchedVideo(untrack(() => id), prepared?.tagged, untrack(() => collection));
+  const watched = new WatchedVideo(untrack(() => id), prepared?.video, untrack(() => collection));
   const player = new PlayerState();
   const video = $derived(watched.video);
   const resume_s = $derived(video ? (resumeAt?.((video.duration_ms ?? 0) / 1000) ?? watched.resume_s) : 0);

@@ -1,6 +1,7 @@
 /** Loads the beginning of a video when somebody is about to open it, so that it plays at once. */
 
-import { getVideo, whenVideoChanges, type TaggedVideo } from '../../api/client';
+import { getVideo } from '../../api/client';
+import { knownVideos } from '../../api/known-records';
 import { isEncoded, type Video } from '../../api/video';
 import { cutPath, editPath, parseRoute, type Route } from '../../utilities/routing/route';
 import { session } from '../../api/session.svelte';
@@ -18,7 +19,7 @@ type WatchRoute = Extract<Route, { page: 'watch' }>;
 
 export interface PreparedVideo {
   id: string;
-  tagged: Promise<TaggedVideo>;
+  video: Promise<Video>;
   player: Promise<PreparedPlayer | null>;
 }
 
@@ -65,18 +66,18 @@ export function dropPrepared(id: string): void {
   void takePrepared(id)?.player.then((unused) => unused?.player.destroy());
 }
 
-whenVideoChanges((video) => dropPrepared(video.id));
+knownVideos.follow((video) => dropPrepared(video.id));
 
 function prepare(route: WatchRoute): void {
   const { id, start_s, collection } = route;
   if (prepared?.id === id && prepared.start_s === start_s && prepared.collection === collection && prepared.until_ms > Date.now()) return;
   void prepared?.player.then((unused) => unused?.player.destroy());
-  const tagged = getVideo(id, undefined, collection);
-  const player = loadBeginning(tagged, start_s).catch(() => null);
-  const current = { id, start_s, collection, tagged, player, until_ms: Date.now() + FRESH_MS };
+  const video = getVideo(id, undefined, collection);
+  const player = loadBeginning(video, start_s).catch(() => null);
+  const current = { id, start_s, collection, video, player, until_ms: Date.now() + FRESH_MS };
   prepared = current;
   // The page then asks again, because the error may be over.
-  tagged.catch(() => {
+  video.catch(() => {
     if (prepared === current) prepared = null;
   });
 }
@@ -88,8 +89,8 @@ function loadCode(): Promise<typeof import('../../video/player/engine')> {
   return engine;
 }
 
-async function loadBeginning(tagged: Promise<TaggedVideo>, start_s: number | undefined): Promise<PreparedPlayer | null> {
-  const [{ preparePlayer }, { video }] = await Promise.all([loadCode(), tagged]);
+async function loadBeginning(asked: Promise<Video>, start_s: number | undefined): Promise<PreparedPlayer | null> {
+  const [{ preparePlayer }, video] = await Promise.all([loadCode(), asked]);
   // The beginning of a growing video would be out of date soon.
   if (!video.playback || !isEncoded(video)) return null;
   return preparePlayer({ ...video.playback, complete: true, start_s: startOf(video, start_s) });

@@ -1,7 +1,8 @@
 /** Actions in the menu of a video that put it into Saved or into a collection. */
 
 import { mount, unmount } from 'svelte';
-import { announce, getVideo } from '../../api/client';
+import { getVideo } from '../../api/client';
+import { knownVideos } from '../../api/known-records';
 import { getSaved, placeVideos, removeEntry, type Collection } from '../../api/library/collections';
 import { explain } from '../../api/problem';
 import type { Video } from '../../api/video';
@@ -46,8 +47,8 @@ export function addToCollection(video: Video, onChange: (video: Video) => void):
     reportLoan(collection);
     // The loan exists even if the page keeps showing the former audience.
     getVideo(video.id).then(
-      ({ video: lent }) => {
-        announce(lent);
+      (lent) => {
+        knownVideos.announce(lent);
         onChange(lent);
       },
       () => undefined,

@@ -1,6 +1,6 @@
 <script lang="ts">
   import Notice from '../../components/feedback/Notice.svelte';
-  import type { NewCaption } from '../../api/client';
+  import type { NewCaption } from '../../api/library/captions-and-poster';
   import { explain, RequestFailed, type Explanation } from '../../api/problem';
   import { inLanguage, languageOfFile, languages, languageName } from '../../api/captions/caption-names';
   import { captionWarnings } from '../../api/captions/caption-warnings';

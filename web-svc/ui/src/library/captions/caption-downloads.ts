@@ -21,7 +21,7 @@ export function captionDownloads(video: Video, language: string): MenuEntry[] {
 
 export async function downloadTexts(known: Video, of: TextKind, language: string, extension: string): Promise<void> {
   // The known address may have expired.
-  const { video } = await getVideo(known.id).catch(() => ({ video: known }));
+  const video = await getVideo(known.id).catch(() => known);
   const caption = textsOf(video, of).find((one) => one.language === language);
   if (!caption) return;
   const href = caption.url.replace(/\.vtt(?=\?|$)/, `.${extension}`);

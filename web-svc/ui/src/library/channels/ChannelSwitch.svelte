@@ -24,7 +24,7 @@
   async function choose(wanted: boolean): Promise<void> {
     isIn = wanted;
     const patch = wanted ? intoChannel(video) : { in_channel: false };
-    if (!(await saving.run(async () => onChange((await changeVideo(video.id, patch, null)).video)))) isIn = !wanted;
+    if (!(await saving.run(async () => onChange(await changeVideo(video.id, patch))))) isIn = !wanted;
   }
 </script>
 

@@ -34,6 +34,8 @@
   let allowsComments = $state(collection?.allow_comments ?? false);
   // svelte-ignore state_referenced_locally
   let isInChannel = $state(Boolean(collection?.channel));
+  // svelte-ignore state_referenced_locally
+  const start = collection;
   const channelName = $derived(collection?.is_own && collection.owner && ownChannel.isOpen ? ownChannel.current?.name : undefined);
   onMount(() => {
     if (collection && !launch.token) ownChannel.loadQuietly();
@@ -50,14 +52,19 @@
 
   function submit(event: SubmitEvent): void {
     event.preventDefault();
+    const isWarned = attempt.error !== null;
     void attempt.run(async () => {
-      // An older web service would refuse these fields.
-      const available_until = end === (collection?.available_until ?? null) ? undefined : end;
-      const allow_comments = allowsComments === Boolean(collection?.allow_comments) ? undefined : allowsComments;
-      const in_channel = isInChannel === Boolean(collection?.channel) ? undefined : isInChannel;
+      // Only the edited fields are sent. After a refusal, the person knows of the other change, and may save again.
+      const tag = isWarned ? undefined : start?.etag;
+      const title = draft.title === start?.title ? undefined : draft.title;
+      const description = draft.description === start?.description ? undefined : draft.description;
+      const due = due_at === (start?.due_at ?? null) ? undefined : due_at;
+      const available_until = end === (start?.available_until ?? null) ? undefined : end;
+      const allow_comments = allowsComments === Boolean(start?.allow_comments) ? undefined : allowsComments;
+      const in_channel = isInChannel === Boolean(start?.channel) ? undefined : isInChannel;
       onSave(
         await (collection
-          ? changeCollection(collection.id, { ...draft, due_at, available_until, allow_comments, in_channel })
+          ? changeCollection(collection.id, { title, description, due_at: due, available_until, allow_comments, in_channel }, tag)
           : createCollection(draft)),
       );
       forgetDraft();

@@ -1,6 +1,7 @@
 /** The collection of a page with its videos, as reactive state. */
 
 import { getVideo, isAborted } from '../../api/client';
+import { knownCollections, whenTabReturns } from '../../api/known-records';
 import {
   getCollection,
   getSaved,
@@ -79,8 +80,10 @@ export class OpenCollection implements CardList {
     this.#isOpen = true;
     void positionSaved().then(() => this.load());
     const stopFollowing = followReports(() => this.#loadProgress());
+    const stopShowing = knownCollections.follow((changed) => changed.id === this.#id && this.collection && this.show(changed));
+    const stopRenewing = whenTabReturns(() => void this.load());
     return () => {
-      stopFollowing();
+      for (const stop of [stopFollowing, stopShowing, stopRenewing]) stop();
       this.#isOpen = false;
       this.scheduling = null;
       this.#abort.abort();
@@ -188,7 +191,7 @@ export class OpenCollection implements CardList {
   async #findResume({ id, last_watched }: Collection, signal: AbortSignal): Promise<Video | null> {
     if (!last_watched) return null;
     const known = this.videos?.items.find((video) => video.id === last_watched);
-    const last = known ?? (await getVideo(last_watched, signal, id)).video;
+    const last = known ?? (await getVideo(last_watched, signal, id));
     if (isWithheldHere(last)) return null;
     if (!isFinished(last)) return last;
     const following = await listCollectionVideos(id, { after: last.id, unreleased: false, limit: FOLLOWING_MAX }, signal);

@@ -160,13 +160,13 @@
 
   function allowOnVideo(allow_comments: boolean): void {
     const result = allow_comments ? m.comments_told_on() : m.comments_told_off();
-    change(() => changeVideo(video.id, { allow_comments }, null).then(onChange), result);
+    change(() => changeVideo(video.id, { allow_comments }).then(onChange), result);
   }
 
   function visitorsEntry(): MenuEntry {
     const public_comments = !video.public_comments;
     const result = public_comments ? m.comments_told_public() : m.comments_told_not_public();
-    const onSelect = (): void => change(() => changeVideo(video.id, { public_comments }, null).then(onChange), result);
+    const onSelect = (): void => change(() => changeVideo(video.id, { public_comments }).then(onChange), result);
     return public_comments
       ? { label: m.comments_make_public(), icon: Globe, onSelect }
       : { label: m.comments_end_public(), icon: GlobeLock, onSelect };

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { onMount } from 'svelte';
   import { tokenOf } from '../../api/library/share-urls';
   import CopyButton from '../../components/fields/CopyButton.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
@@ -18,13 +19,14 @@
   const { isOpen, links, hint, closedHint, codeFor }: Props = $props();
 
   const attempt = new Attempt();
-  let token: string | undefined = $state();
+  const link = $derived(links.items.find(({ id, name }) => name === m.sharing_embed_link() && !links.ended.includes(id)));
+  const token = $derived(link && tokenOf(link));
   const code = $derived(codeFor(isOpen ? undefined : token));
 
+  onMount(() => (isOpen ? undefined : attempt.load(() => links.load())));
+
   function createLink(): void {
-    void attempt.run(async () => {
-      token = tokenOf(await links.add({ name: m.sharing_embed_link() }));
-    });
+    void attempt.run(async () => void (await links.add({ name: m.sharing_embed_link() })));
   }
 </script>
 

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { Clock, Layers } from 'lucide';
-  import { announce, changeVideo, getVideo } from '../../api/client';
+  import { changeVideo, getVideo } from '../../api/client';
+  import { knownVideos } from '../../api/known-records';
   import type { Video } from '../../api/video';
   import { embedCode, isOpenToAll, linkRequests } from '../../api/library/share-urls';
   import VideoLoans from './VideoLoans.svelte';
@@ -33,7 +34,7 @@
   // svelte-ignore state_referenced_locally
   let current = $state.raw(video);
   // svelte-ignore state_referenced_locally
-  const changes = new AudienceChanges(video, async (choice) => show((await changeVideo(video.id, choice, null)).video));
+  const changes = new AudienceChanges(video, async (choice) => onChange?.(await changeVideo(video.id, choice)));
   // svelte-ignore state_referenced_locally
   const links = new ShareLinks(linkRequests('videos', video.id), refresh);
   // svelte-ignore state_referenced_locally
@@ -54,18 +55,21 @@
   });
 
   async function refresh(): Promise<void> {
-    const fresh = (await getVideo(video.id, undefined, collection)).video;
-    announce(fresh);
-    show(fresh);
+    knownVideos.announce(await getVideo(video.id, undefined, collection));
   }
 
   async function saveDownloads(chosen: Downloads): Promise<void> {
-    const isSaved = await savingDownloads.run(async () => show((await changeVideo(video.id, downloadPatch(chosen), null)).video));
+    const isSaved = await savingDownloads.run(async () => void (await changeVideo(video.id, downloadPatch(chosen))));
     if (!isSaved) downloads = downloadsOf(current);
   }
 
+  $effect(() => knownVideos.follow(show));
+
   function show(saved: Video): void {
+    if (saved.id !== video.id) return;
     current = saved;
+    changes.follow(saved);
+    downloads = downloadsOf(saved);
     onChange?.(saved);
   }
 </script>

@@ -1,6 +1,6 @@
 /** Saves the people who can watch a video or a collection shortly after each choice, and can undo the last change. */
 
-import { audienceOf, type AudienceChoice } from '../../api/library/audiences';
+import { audienceOf, isSameAudience, type AudienceChoice } from '../../api/library/audiences';
 import type { Video } from '../../api/video';
 import { Attempt } from '../../api/attempt.svelte';
 
@@ -16,6 +16,8 @@ export class AudienceChanges {
 
   readonly #store: (choice: AudienceChoice) => Promise<void>;
   #saved: AudienceChoice;
+  #latest: AudienceChoice | null = null;
+  #isSending = false;
   #text = '';
   #timer: ReturnType<typeof setTimeout> | undefined;
   #saving: Promise<void> = Promise.resolve();
@@ -24,6 +26,12 @@ export class AudienceChanges {
     this.#store = store;
     this.#saved = audienceOf(shared);
     this.current = this.#saved;
+  }
+
+  /** Shows an audience that somebody else has saved, in place of any unsaved choice. */
+  follow(shared: Pick<Video, 'visibility' | 'shared_with'>): void {
+    this.#latest = audienceOf(shared);
+    if (!this.#isSending) this.#takeLatest();
   }
 
   choose(next: AudienceChoice, text: string): void {
@@ -57,7 +65,23 @@ export class AudienceChanges {
   }
 
   async #send(next: AudienceChoice): Promise<void> {
-    await this.#store(next);
-    this.#saved = next;
+    this.#isSending = true;
+    try {
+      await this.#store(next);
+      this.#saved = next;
+    } catch (error) {
+      this.#takeLatest();
+      throw error;
+    } finally {
+      this.#latest = null;
+      this.#isSending = false;
+    }
+  }
+
+  #takeLatest(): void {
+    if (!this.#latest || isSameAudience(this.#latest, this.#saved)) return;
+    this.#saved = this.#latest;
+    this.current = this.#latest;
+    this.done = null;
   }
 }

@@ -24,13 +24,10 @@ export interface ShareOptions {
   collection?: string;
 }
 
-/**
- * Opens the share dialog over any page. It loads the video, because each change replaces the whole list of people, and the page may
- * show an old one.
- */
+/** Opens the share dialog over any page, with the present audience. */
 export async function shareVideo(id: string, options: ShareOptions = {}): Promise<void> {
   try {
-    const [code, { video }] = await Promise.all([loadOrExplain(() => import('./ShareDialog.svelte')), getVideo(id, undefined, options.collection)]);
+    const [code, video] = await Promise.all([loadOrExplain(() => import('./ShareDialog.svelte')), getVideo(id, undefined, options.collection)]);
     // Somebody may have clicked twice.
     if (!code || document.querySelector('dialog[open]')) return;
     const dialog = mount(code.default, { target: document.body, props: { video, ...options, onClose: () => void unmount(dialog) } });

@@ -32,7 +32,7 @@
   const csvPath = $derived(`/api/v1/${of}s/${encodeURIComponent(id)}/statistics.csv`);
 
   async function load(): Promise<void> {
-    const subject = of === 'video' ? (await getVideo(id)).video : (collection = await getCollection(id));
+    const subject = of === 'video' ? await getVideo(id) : (collection = await getCollection(id));
     [title, mayManage] = [subject.title || m.shell_untitled(), subject.can_manage];
     if (mayManage) statistics = await bodyOf(api.GET(`/api/v1/${of}s/{id}/statistics`, { params: { path: { id } } }));
   }

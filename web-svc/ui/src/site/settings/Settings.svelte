@@ -3,7 +3,6 @@
   import MailTest from '../mail/MailTest.svelte';
   import { m } from '../../paraglide/messages';
   import Gate from '../../components/feedback/Gate.svelte';
-  import PublicSiteForm from './PublicSiteForm.svelte';
   import SettingsForm from './SettingsForm.svelte';
   import { pageTitle } from '../../components/branding/site.svelte';
   import { loadSteps } from './next-steps.svelte';
@@ -20,7 +19,6 @@
 <Gate allowed={session.isAdmin}>
   <div class="section-head"><h1>{m.site_title()}</h1></div>
   <SettingsForm />
-  <PublicSiteForm />
   <MailTest />
   {#if hasSteps}<div class="steps"><NextSteps /></div>{/if}
 </Gate>

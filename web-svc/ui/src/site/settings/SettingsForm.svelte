@@ -9,6 +9,7 @@
   import { m } from '../../paraglide/messages';
   import { isColour } from '../../components/branding/accent-shades';
   import DefaultAudience from './DefaultAudience.svelte';
+  import PublicSiteFields from './PublicSiteFields.svelte';
   import { LOGO_TYPES, SettingsDraft } from './settings-draft.svelte';
   import { DEFAULTS, site } from '../../components/branding/site.svelte';
   import SitePreview from './SitePreview.svelte';
@@ -142,6 +143,7 @@
       {@render note('link', m.site_legal_hint(), linkProblem)}
     </div>
     <DefaultAudience value={default_visibility} onChange={(chosen) => draft.change({ default_visibility: chosen })} />
+    <PublicSiteFields {draft} />
     {#if draft.saving.error}<Notice error={draft.saving.error} />{/if}
     <div><button class="button primary" type="submit" disabled={draft.saving.busy || !draft.isChanged}>{m.shell_save()}</button></div>
   </div>

@@ -13,6 +13,8 @@ export const LOGO_TYPES = ['image/png', 'image/jpeg', 'image/webp'];
 export class SettingsDraft {
   readonly saving = new Attempt();
   logoProblem: string | null = $state(null);
+  /** It is not among the settings that everybody gets. */
+  savedAbout: string | null | undefined = $state();
 
   /** Only the fields that somebody has touched, so that changes of other administrators stay. */
   #edits: SitePatch = $state.raw({});
@@ -20,7 +22,7 @@ export class SettingsDraft {
   #newLogo: { file: File | null; logo: Site['logo'] } | null = $state.raw(null);
 
   /** The values of the fields. */
-  readonly values = $derived({ ...site.current, ...this.#edits, ...(this.#newLogo && { logo: this.#newLogo.logo }) });
+  readonly values = $derived({ ...site.current, about: this.savedAbout, ...this.#edits, ...(this.#newLogo && { logo: this.#newLogo.logo }) });
 
   get name(): string {
     return this.values.name?.trim() || DEFAULTS.name;
@@ -67,6 +69,7 @@ export class SettingsDraft {
     return this.saving.run(async () => {
       const [edits, newLogo] = [this.#edits, this.#newLogo];
       if (Object.keys(edits).length > 0) site.show(await changeSite(edits.name?.trim() === '' ? { ...edits, name: null } : edits));
+      this.savedAbout = edits.about ?? this.savedAbout;
       // The person may have typed more meanwhile.
       if (this.#edits === edits) this.#edits = {};
       if (newLogo) site.show(await changeLogo(newLogo.file));

@@ -13,7 +13,6 @@
   import CardAudience from './CardAudience.svelte';
   import CardNotes from './CardNotes.svelte';
   import { originOf } from './origin';
-  import StoryboardPreview from './StoryboardPreview.svelte';
   import Thumbnail from './Thumbnail.svelte';
 
   interface Props {
@@ -49,7 +48,12 @@
   <a class="card-link" href={watchPath(video.id, undefined, undefined, collection?.id)}>
     <span class="picture">
       <Thumbnail {video} {position_ms} {urgent} />
-      {#if hovered && video.playback?.storyboard}<StoryboardPreview storyboard={video.playback.storyboard} />{/if}
+      {#if hovered && video.playback?.storyboard}
+        <!-- The home page has no room for this code, and a card works without it. -->
+        {#await import('./StoryboardPreview.svelte').catch(() => null) then code}
+          {#if code}<code.default storyboard={video.playback.storyboard} />{/if}
+        {/await}
+      {/if}
     </span>
     <svelte:element this={`h${level}`} class="card-title" title={video.title}>{title}</svelte:element>
     <span class="visually-hidden">{video.live ? '' : speakDuration(video.duration_ms)}</span>

@@ -1,23 +1,13 @@
 /** The video of a watch page: loaded, followed while it changes, edited, retried, deleted. */
 
-import {
-  cancelUpload,
-  choosePoster,
-  deleteCaption,
-  deleteVideo,
-  getCaptionVersion,
-  getVideo,
-  isAborted,
-  putCaption,
-  retryVideo,
-  type NewCaption,
-  type PosterChoice,
-  type TaggedVideo,
-} from '../../api/client';
+import { cancelUpload, deleteVideo, getVideo, isAborted, retryVideo } from '../../api/client';
+import { choosePoster, deleteCaption, getCaptionVersion, putCaption, type NewCaption, type PosterChoice } from '../../api/library/captions-and-poster';
+import { knownVideos, whenTabReturns } from '../../api/known-records';
 import { followVideo, pollVideo, type Follower } from '../../api/live';
 import { explain, RequestFailed, type Explanation } from '../../api/problem';
 import { isActive, isTranscribing, type Caption, type TextKind, type Video } from '../../api/video';
 import { session } from '../../api/session.svelte';
+import { navigation } from '../../utilities/routing/navigation.svelte';
 import { resumeAt_s } from './resume-point';
 
 /** The clock of this device may be a little ahead of the server's. */
@@ -49,15 +39,24 @@ export class WatchedVideo {
   readonly #abort = new AbortController();
   #unfollow: (() => void) | null = null;
   #isPolling = false;
+  #isDeleting = false;
   #endTimer: ReturnType<typeof setTimeout> | undefined;
-  #first: Promise<TaggedVideo> | null;
+  #first: Promise<Video> | null;
 
   /** `first` is the answer of a request that has begun earlier. */
-  constructor(id: string, first: Promise<TaggedVideo> | null = null, collection?: string) {
+  constructor(id: string, first: Promise<Video> | null = null, collection?: string) {
     this.collection = collection;
     this.#id = id;
     this.#first = first;
     current = this;
+    const stopFollowing = knownVideos.follow((video) => {
+      if (video.id === id && this.video && !this.#isDeleting) this.replace(video);
+    });
+    // A form would lose its text if the session has ended meanwhile.
+    const stopRenewing = whenTabReturns(() => {
+      if (this.video && !navigation.beforeLeaving) void this.renew();
+    });
+    for (const stop of [stopFollowing, stopRenewing]) this.#abort.signal.addEventListener('abort', stop);
   }
 
   async load(): Promise<void> {
@@ -72,12 +71,12 @@ export class WatchedVideo {
   }
 
   /** Looks anew. */
-  async latest(): Promise<TaggedVideo> {
+  async latest(): Promise<Video> {
     const first = this.#first;
     this.#first = null;
-    const tagged = await (first ?? getVideo(this.#id, this.#abort.signal, this.collection));
-    this.#set(tagged.video);
-    return tagged;
+    const video = await (first ?? getVideo(this.#id, this.#abort.signal, this.collection));
+    this.#set(video);
+    return video;
   }
 
   /** Asks for new media addresses. Returns false if there are none. */
@@ -135,9 +134,12 @@ export class WatchedVideo {
 
   async delete(): Promise<void> {
     this.#stopFollowing();
+    // The page leaves next, and must not say that the video is gone.
+    this.#isDeleting = true;
     try {
       await (this.video?.state === 'uploading' ? cancelUpload(this.#id) : deleteVideo(this.#id));
     } catch (error) {
+      this.#isDeleting = false;
       void this.load();
       throw error;
     }

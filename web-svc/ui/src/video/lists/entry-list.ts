@@ -1,6 +1,6 @@
 /** A list of entries that each belong to a video, such as the results of a search. */
 
-import { whenVideoChanges } from '../../api/client';
+import { knownVideos } from '../../api/known-records';
 import type { Video } from '../../api/video';
 import { navigation } from '../../utilities/routing/navigation.svelte';
 import { PagedList } from './paged-list.svelte';
@@ -17,6 +17,9 @@ export class EntryList<T extends { video: Video }> extends PagedList<T> {
 }
 
 // The back button returns to these lists without loading them again.
-whenVideoChanges((video) => {
-  for (const list of navigation.kept) if (list instanceof EntryList) list.replace(video);
+knownVideos.follow((video) => {
+  for (const list of navigation.kept.filter((kept) => kept instanceof EntryList)) {
+    if (video.deleted_at) list.remove(video.id);
+    else list.replace(video);
+  }
 });

@@ -12,7 +12,7 @@
 
   async function save(): Promise<void> {
     const slides_hidden = !isShown;
-    const isSaved = await attempt.run(async () => onChange((await changeVideo(video.id, { slides_hidden }, null)).video));
+    const isSaved = await attempt.run(async () => onChange(await changeVideo(video.id, { slides_hidden })));
     if (!isSaved) isShown = !video.slides_hidden;
   }
 </script>

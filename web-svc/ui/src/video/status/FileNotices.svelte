@@ -80,15 +80,15 @@
   }
 
   async function withdrawOriginal(): Promise<void> {
-    latest = (await changeVideo(video.id, { offer_original: false }, null)).video;
+    latest = await changeVideo(video.id, { offer_original: false });
     tell(m.watch_told_original_withdrawn());
     onChange?.(latest);
   }
 
   async function release(): Promise<void> {
-    const changed = await changeVideo(video.id, { released: true }, null);
+    const changed = await changeVideo(video.id, { released: true });
     tell(m.watch_told_shown());
-    onChange?.(changed.video);
+    onChange?.(changed);
   }
 </script>
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { CaptionVersion } from '../../../src/api/client';
+import type { CaptionVersion } from '../../../src/api/library/captions-and-poster';
 import { readTexts, type TimedText } from '../../../src/library/captions/caption-texts';
 import { newDescription } from '../../../src/library/captions/descriptions/slide-draft';
 import {

@@ -34,7 +34,7 @@ export const isDraft = (video: Video): boolean => video.audience?.withheld === '
 export async function finishPicking(picks: Partial<Picks>): Promise<void> {
   const { videos = [], whole_course = false, counts = false, only_when_finished } = picks;
   for (const id of videos) {
-    if (isDraft((await getVideo(id)).video)) await changeVideo(id, { released: true }, null);
+    if (isDraft(await getVideo(id))) await changeVideo(id, { released: true });
   }
   // An older web service refuses a field that it does not know.
   const grading = counts && only_when_finished ? { counts, only_when_finished } : { counts };

@@ -1,6 +1,6 @@
 /** Sorts chosen files into folders and natural order, and gives each video the captions beside it. Pure. */
 
-import type { NewCaption } from '../../../api/client';
+import type { NewCaption } from '../../../api/library/captions-and-poster';
 import { titleFromFileName } from '../../../video/file-sender/file-title';
 import { isCaptionFile, isHiddenName, mayBeVideo } from '../../../video/file-sender/dropped-files';
 

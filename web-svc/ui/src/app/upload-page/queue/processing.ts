@@ -57,7 +57,7 @@ async function readSome(): Promise<void> {
 
 async function read(item: UploadItem, id: string): Promise<void> {
   try {
-    const { video } = await getVideo(id);
+    const video = await getVideo(id);
     if (active.get(item) === id) item.update(video);
   } catch (error) {
     if (!isGone(error)) throw error;

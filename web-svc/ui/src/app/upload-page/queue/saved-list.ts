@@ -94,7 +94,7 @@ function itemOf(row: Row, begun: UploadItem[]): UploadItem {
 
 async function findInterrupted(upload: UnfinishedUpload): Promise<UploadItem> {
   try {
-    const { video } = await untilAnswered(() => getVideo(upload.id));
+    const video = await untilAnswered(() => getVideo(upload.id));
     // The server soon forgets the offset of a finished upload.
     const sent_bytes = video.state === 'uploading' ? await untilAnswered(() => findOffset(upload.id)) : upload.size_bytes;
     return UploadItem.interrupted(upload, sent_bytes, video);

@@ -1,7 +1,7 @@
 /** Connects the queue to the tab, the session and the top bar, for as long as the tab lives. */
 
 import { untrack } from 'svelte';
-import { whenVideoChanges } from '../../../api/client';
+import { knownVideos } from '../../../api/known-records';
 import { connection } from '../../../api/offline/connection.svelte';
 import { isOwnerSignedIn } from '../../../api/offline/kept-work';
 import { session } from '../../../api/session.svelte';
@@ -14,8 +14,12 @@ import type { UploadQueue } from '../upload-queue.svelte';
 
 export function connectToTab(queue: UploadQueue): void {
   answerOtherTabs(() => [OWN_LIST, ...queue.items.flatMap((item) => item.id ?? [])]);
-  whenVideoChanges((video) => {
-    for (const item of queue.items) if (item.id === video.id) item.latest = video;
+  knownVideos.follow((video) => {
+    for (const item of queue.items.filter(({ id }) => id === video.id)) {
+      item.latest = video;
+      item.draft.follow(video);
+      if (item.video && !item.isDiscarded && !video.deleted_at) item.video = video;
+    }
   });
   connection.whenBack(() => queue.begun.forEach((item) => item.reconnect()));
   // Phones end hidden tabs without a further event.

@@ -137,7 +137,7 @@
   }
 
   async function loadVideo(): Promise<void> {
-    await getVideo(video.id).then((latest) => onChange(latest.video), () => undefined);
+    await getVideo(video.id).then(onChange, () => undefined);
   }
 
   /** The heading of a chapter stands before its first line. */

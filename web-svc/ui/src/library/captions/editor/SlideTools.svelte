@@ -3,7 +3,7 @@
   import { ListOrdered, Presentation } from 'lucide';
   import { onMount } from 'svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { getCaptionVersion } from '../../../api/client';
+  import { getCaptionVersion } from '../../../api/library/captions-and-poster';
   import { DESCRIPTION_CHARS_MAX } from '../../../api/video';
   import Notice from '../../../components/feedback/Notice.svelte';
   import Icon from '../../../components/Icon.svelte';

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { knownCollections } from '../../../api/known-records';
   import { changeCollection, getCollection, type Collection } from '../../../api/library/collections';
   import { collectionEmbedCode, isOpenToAll, linkRequests } from '../../../api/library/share-urls';
   import CopyField from '../../../components/fields/CopyField.svelte';
@@ -37,6 +38,8 @@
 
   const isOpen = $derived(isOpenToAll(collection.visibility));
   const foreign = $derived(collection.foreign_loans ?? []);
+
+  $effect(() => knownCollections.follow((changed) => changed.id === id && changes.follow(changed)));
 
   $effect(() => {
     if (!open) onClose();

@@ -54,7 +54,7 @@
 
   async function undo(): Promise<void> {
     for (const video of changed) {
-      await changeVideo(video.id, { visibility: video.visibility, shared_with: video.shared_with ?? undefined }, null);
+      await changeVideo(video.id, { visibility: video.visibility, shared_with: video.shared_with ?? undefined });
     }
     wider = changed;
     changed = [];

@@ -43,7 +43,7 @@
   }
 
   async function allow(): Promise<void> {
-    await changeVideo(id, { allow_comments: true }, null);
+    await changeVideo(id, { allow_comments: true });
     await follow();
     tell(m.live_no_questions());
   }

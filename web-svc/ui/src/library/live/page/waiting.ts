@@ -50,7 +50,7 @@ export class WaitingAudience extends Waiting<{ stream: Stream; video: Video | nu
   protected async request(_password: string | null, signal: AbortSignal): Promise<{ stream: Stream; video: Video | null }> {
     const stream = await getStream(this.name, signal);
     try {
-      return { stream, video: stream.video ? (await getVideo(stream.video, signal)).video : null };
+      return { stream, video: stream.video ? await getVideo(stream.video, signal) : null };
     } catch (error) {
       // It has just been deleted, but the stream still exists.
       if (error instanceof RequestFailed && error.problem.status === 404) return { stream, video: null };

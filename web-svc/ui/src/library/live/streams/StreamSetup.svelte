@@ -12,6 +12,7 @@
   import { navigation } from '../../../utilities/routing/navigation.svelte';
   import { repeat } from '../../../utilities/repeat';
   import { livePath } from '../../../utilities/routing/route';
+  import { isOutdated } from '../../../api/problem';
   import { session } from '../../../api/session.svelte';
   import { toaster } from '../../../utilities/toast.svelte';
   import TryAgain from '../../../components/feedback/TryAgain.svelte';
@@ -35,6 +36,9 @@
   const deleting = new Attempt();
   const mayUpload = $derived(session.mayUpload);
   let stream: Stream | null = $state.raw(null);
+  /** The version with which the form began. */
+  let edited: Stream | null = $state.raw(null);
+  let loads = $state(0);
   let isAsking = $state(false);
 
   $effect(() => {
@@ -49,17 +53,28 @@
   });
 
   function load(): void {
-    void loading.run(async () => void (stream = await getStream(id)));
+    void loading.run(async () => {
+      stream = edited = await getStream(id);
+      loads += 1;
+    });
   }
 
   async function save({ collection = null, ...details }: NewStream): Promise<void> {
-    // Only people who may upload into a collection may name it, even if it stays the same.
-    stream = await changeStream(id, collection === stream?.collection ? details : { ...details, collection });
-    toaster.show(m.edit_saved());
+    if (!edited) return;
+    try {
+      // Only people who may upload into a collection may name it, even if it stays the same.
+      stream = edited = await changeStream(edited, collection === edited.collection ? details : { ...details, collection });
+      toaster.show(m.edit_saved());
+    } catch (error) {
+      if (!isOutdated(error)) throw error;
+      toaster.show(m.errors_outdated());
+      load();
+    }
   }
 
   async function remove(): Promise<void> {
-    if (await deleting.run(() => deleteStream(id))) navigation.replace('/streams');
+    const shown = stream;
+    if (shown && (await deleting.run(() => deleteStream(shown)))) navigation.replace('/streams');
   }
 </script>
 
@@ -91,7 +106,7 @@
         <section class="panel" aria-label={m.live_details()}>
           <h2>{m.live_details()}</h2>
           <CopyField label={m.live_page_link()} value={stream.url} />
-          <StreamForm {stream} action={m.live_save()} onSave={save} />
+          {#key loads}<StreamForm {stream} action={m.live_save()} onSave={save} />{/key}
         </section>
         {#if deleting.error}<Notice error={deleting.error} />{/if}
         <p>

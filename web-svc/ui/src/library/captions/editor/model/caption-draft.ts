@@ -1,6 +1,6 @@
 /** Changes of captions or descriptions that are not saved yet. They apply to any version of the file. Pure. */
 
-import type { CaptionVersion } from '../../../../api/client';
+import type { CaptionVersion } from '../../../../api/library/captions-and-poster';
 import { isCue, joinBlocks, readBlocks, readTexts, rewriteCue, type Block, type Cue, type TimedText } from '../../caption-texts';
 
 export interface Edit {

@@ -2,7 +2,8 @@
 
 import { captionWarnings } from '../../../../api/captions/caption-warnings';
 import { getCaptionsInTimeOf } from '../../../../api/captions/earlier-times';
-import { changeVideo, deleteCaption, getCaptionVersion, getVideo, putCaption, type CaptionVersion } from '../../../../api/client';
+import { changeVideo, getVideo } from '../../../../api/client';
+import { deleteCaption, getCaptionVersion, putCaption, type CaptionVersion } from '../../../../api/library/captions-and-poster';
 import { isOutdated } from '../../../../api/problem';
 import { areCaptionsGrowing, generationOf, type Caption, type Video } from '../../../../api/video';
 import { m } from '../../../../paraglide/messages';
@@ -148,8 +149,8 @@ export class TextEditing {
   /** Asks for new media addresses. Returns false if there are none. */
   async renew(): Promise<boolean> {
     const latest = await getVideo(this.track.id).catch(() => null);
-    if (latest) this.video = latest.video;
-    return Boolean(latest?.video.playback);
+    if (latest) this.video = latest;
+    return Boolean(latest?.playback);
   }
 
   /** Returns false if there is news that the person has to see first. */
@@ -208,9 +209,9 @@ export class TextEditing {
   async #sendChapters(): Promise<void> {
     const { chapters, version } = this.#draft;
     if (chapters === null) return;
-    const { video, tag } = await getVideo(this.track.id);
+    const video = await getVideo(this.track.id);
     const description = withChapters(video, chapters);
-    this.video = (await changeVideo(video.id, { description }, tag, version.generation)).video;
+    this.video = await changeVideo(video.id, { description }, video.etag, version.generation);
     this.draft = { ...this.#draft, chapters: null };
   }
 

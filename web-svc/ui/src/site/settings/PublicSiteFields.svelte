@@ -4,25 +4,24 @@
   import { onMount } from 'svelte';
   import { session } from '../../api/session.svelte';
   import { Attempt } from '../../api/attempt.svelte';
-  import { changeSite, getFrontPage, SITE_DESCRIPTION_CHARS_MAX, type FrontPage, type SitePatch } from '../../api/site/site';
+  import { getFrontPage, SITE_DESCRIPTION_CHARS_MAX, type FrontPage } from '../../api/site/site';
   import { DESCRIPTION_CHARS_MAX } from '../../api/video';
-  import { site } from '../../components/branding/site.svelte';
   import Notice from '../../components/feedback/Notice.svelte';
   import ExplainedSwitch from '../../components/fields/ExplainedSwitch.svelte';
   import Icon from '../../components/Icon.svelte';
   import { unfeature, type FeaturedList } from '../../library/channels/featuring';
   import { m } from '../../paraglide/messages';
-  import { toaster } from '../../utilities/toast.svelte';
+  import type { SettingsDraft } from './settings-draft.svelte';
+
+  const { draft }: { draft: SettingsDraft } = $props();
 
   const LISTS: FeaturedList[] = ['featured_videos', 'featured_collections'];
 
   const id = $props.id();
   const attempt = new Attempt();
   let front: FrontPage | null = $state.raw(null);
-  /** Only the fields that somebody has touched, so that changes of other administrators stay. */
-  let edits: SitePatch = $state({});
 
-  const values = $derived.by(() => ({ ...site.current, about: front?.about, ...edits }));
+  const { values } = $derived(draft);
   const featured = $derived.by(() => LISTS.flatMap((list) => front?.[list].map((item) => ({ list, item })) ?? []));
   const forAccounts = $derived([
     { name: 'allow_public_comments', label: m.moderation_allow_public_comments(), hint: m.moderation_allow_public_comments_hint() },
@@ -41,24 +40,11 @@
 
   async function load(): Promise<void> {
     front = await getFrontPage();
-  }
-
-  async function save(): Promise<void> {
-    const sent = JSON.stringify(edits);
-    site.show(await changeSite(edits));
-    await load();
-    // The person may have typed more meanwhile.
-    if (JSON.stringify(edits) === sent) edits = {};
-    toaster.show(m.site_saved());
-  }
-
-  function submit(event: SubmitEvent): void {
-    event.preventDefault();
-    void attempt.run(save);
+    draft.savedAbout = front.about;
   }
 </script>
 
-<form class="form" aria-labelledby="{id}-title" onsubmit={submit}>
+<section class="form" aria-labelledby="{id}-title">
   <div>
     <h2 id="{id}-title">{m.channels_public_site()}</h2>
     <p class="muted"><a href="/help/use/public-site">{m.channels_guide()}</a></p>
@@ -71,7 +57,7 @@
       rows="2"
       maxlength={SITE_DESCRIPTION_CHARS_MAX}
       aria-describedby="{id}-description-hint"
-      bind:value={() => values.description ?? '', (text) => (edits.description = text)}></textarea>
+      bind:value={() => values.description ?? '', (text) => draft.change({ description: text })}></textarea>
     <p id="{id}-description-hint" class="hint">{m.channels_description_hint()}</p>
   </div>
   <label class="field">
@@ -81,7 +67,7 @@
       rows="5"
       maxlength={DESCRIPTION_CHARS_MAX}
       disabled={!front}
-      bind:value={() => values.about ?? '', (text) => (edits.about = text)}></textarea>
+      bind:value={() => values.about ?? '', (text) => draft.change({ about: text })}></textarea>
   </label>
   <fieldset class="field">
     <legend>{m.channels_featured()}</legend>
@@ -100,18 +86,14 @@
     <p class="hint">{m.channels_featured_hint()}</p>
   </fieldset>
   {#each switches as { name, label, hint } (name)}
-    <ExplainedSwitch {label} {hint} bind:checked={() => values[name] ?? false, (isOn) => (edits[name] = isOn)} />
+    <ExplainedSwitch {label} {hint} bind:checked={() => values[name] ?? false, (isOn) => draft.change({ [name]: isOn })} />
   {/each}
   {#if attempt.error}<Notice error={attempt.error} />{/if}
-  <div>
-    <button class="button primary" type="submit" disabled={attempt.busy || Object.keys(edits).length === 0}>{m.channels_apply()}</button>
-  </div>
-</form>
+</section>
 
 <style>
-  form {
-    max-width: 36rem;
-    margin-top: var(--space-10);
+  section {
+    margin-top: var(--space-6);
   }
 
   .chip {
