@@ -53,6 +53,7 @@ pub(crate) fn video(title: &str, state: VideoState) -> Video {
         old_id: None,
         notices: Vec::new(),
         deleted_at: None,
+        is_taken_down: false,
         owner: None,
         shared_with: None,
         audience: None,

@@ -16,7 +16,7 @@ use axum::{
 };
 use http::{HeaderMap, Method, header::LOCATION, request::Parts};
 use jiff::Timestamp;
-use tokio::sync::OnceCell;
+use tokio::sync::{Mutex, OnceCell};
 use triton_api::{
     ProblemType, UserId, VideoId,
     rest::account::User,
@@ -86,6 +86,8 @@ struct Inner {
     keys: OnceCell<Keys>,
     login_limits: LoginLimits,
     mail_limits: MailLimits,
+    /// Held from counting the requests for accounts until a new one is committed.
+    new_request: Mutex<()>,
     signature_check: Option<SignatureCheck>,
 }
 
@@ -112,6 +114,7 @@ impl Accounts {
             keys: OnceCell::new(),
             login_limits: LoginLimits::default(),
             mail_limits: MailLimits::default(),
+            new_request: Mutex::default(),
             signature_check,
         };
         Self(Arc::new(inner), None)
@@ -159,6 +162,10 @@ impl Accounts {
 
     pub(crate) fn mail_limits(&self) -> &MailLimits {
         &self.0.mail_limits
+    }
+
+    pub(crate) fn new_request_lock(&self) -> &Mutex<()> {
+        &self.0.new_request
     }
 
     /// See [`AccountsConfig::sends_mail`].

@@ -83,6 +83,7 @@ pub fn video(record: &VideoRecord, progress: f32, prefix: &str) -> Video {
         published_at: Some(record.published_at(None)),
         views: None,
         deleted_at: record.deleted_at,
+        is_taken_down: record.is_taken_down,
         original_bytes: record.original.len_bytes,
         position_ms: None,
         collection: None,

@@ -2,7 +2,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
-use triton_api::{CommentId, ReportId, UserId, VideoId};
+use triton_api::{CommentId, Generation, ReportId, UserId, VideoId};
 
 use crate::RecordKey;
 
@@ -45,6 +45,12 @@ pub struct ReportRecord {
     pub video_id: VideoId,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub comment_id: Option<CommentId>,
+    /// The text of the comment, or the title and the description of the video, at the time of the report.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub text: Option<String>,
+    /// The generation that a reported video was playing, unless that was a broadcast.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub generation: Option<Generation>,
     pub message: String,
     pub created_at: Timestamp,
     pub expires_at: Timestamp,

@@ -67,6 +67,11 @@ notice-account-request =
         [1] Eine Person bittet um ein Konto
        *[other] { $count } Personen bitten um ein Konto
     }
+notice-takedown =
+    { $count ->
+        [1] Die Administration hat „{ $video }“ nach einer Meldung gesperrt
+       *[other] Die Administration hat { $count } Videos nach Meldungen gesperrt
+    }
 notice-lost =
     { $count ->
         [1] Dateien von „{ $video }“ sind verloren

@@ -71,6 +71,11 @@ notice-account-request =
         [1] One visitor asks for an account
        *[other] { $count } visitors ask for an account
     }
+notice-takedown =
+    { $count ->
+        [1] An administrator has taken down “{ $video }” after a report
+       *[other] An administrator has taken down { $count } videos after reports
+    }
 notice-lost =
     { $count ->
         [1] Files of “{ $video }” are lost

@@ -67,6 +67,11 @@ notice-account-request =
         [1] Una persona solicita una cuenta
        *[other] { $count } personas solicitan una cuenta
     }
+notice-takedown =
+    { $count ->
+        [1] Un administrador retiró «{ $video }» tras una denuncia
+       *[other] Un administrador retiró { $count } videos tras recibir denuncias
+    }
 notice-lost =
     { $count ->
         [1] Se perdieron archivos de «{ $video }»

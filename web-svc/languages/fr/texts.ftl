@@ -67,6 +67,11 @@ notice-account-request =
         [1] Une personne demande un compte
        *[other] { $count } personnes demandent un compte
     }
+notice-takedown =
+    { $count ->
+        [1] Un administrateur a retiré la vidéo « { $video } » après un signalement
+       *[other] Un administrateur a retiré { $count } vidéos après des signalements
+    }
 notice-lost =
     { $count ->
         [1] Des fichiers de la vidéo « { $video } » sont perdus

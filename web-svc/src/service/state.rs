@@ -135,6 +135,7 @@ pub(super) async fn build(config: &Config, opened: Opened<'_>) -> Result<Operati
         reports: Reports::default(),
         comment_rates: CommentRates::default(),
         shared_threads: SharedThreads::default(),
+        new_report: Arc::default(),
         lti: Lti::default(),
         held_marks: HeldMarks::default(),
     });

@@ -1,6 +1,8 @@
 //! The state of this layer.
 
-use std::ops::Deref;
+use std::{ops::Deref, sync::Arc};
+
+use tokio::sync::Mutex;
 
 use super::{
     comments::{CommentRates, SharedThreads},
@@ -21,6 +23,8 @@ pub struct TeachingParts {
     pub(crate) comment_rates: CommentRates,
     /// Caches the discussions that people follow.
     pub(crate) shared_threads: SharedThreads,
+    /// Held from counting the reports about videos and comments until a new one is committed.
+    pub(crate) new_report: Arc<Mutex<()>>,
     /// Talks to learning platforms.
     pub(crate) lti: Lti,
     /// The marks of the handovers, removals and other tasks that this process runs.

@@ -3,6 +3,7 @@
 //! The outbox holds [`Letter`]s, which name only ids. The web service looks up addresses, rights and texts when it sends
 //! one, and makes the links then. So no secret waits in the outbox.
 
+mod invitation_mails;
 pub(crate) mod limits;
 pub(crate) mod routes;
 pub(crate) mod signed_links;

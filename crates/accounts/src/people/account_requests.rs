@@ -73,6 +73,8 @@ impl Accounts {
         let record = RequestRecord { v: 1, request: checked(new, now)?, expires_at: now + KEPT_FOR, client: network };
         self.mail_limits().count(Counted::AccountRequestsFrom(client.network()), now).await?;
         self.mail_limits().count(Counted::AllAccountRequests, now).await?;
+        // The limits above also bound the queue for this lock.
+        let _counting = self.new_request_lock().lock().await;
         let open = self.open_requests().await?;
         let of_client = open.iter().filter(|other| other.client == record.client).count();
         if open.len() >= OPEN_MAX as usize || of_client >= OPEN_PER_CLIENT_MAX {
@@ -113,5 +115,6 @@ fn checked(new: NewAccountRequest, now: Timestamp) -> Result<AccountRequest, Api
         email: new.email,
         message: new.message.trim().to_owned(),
         created_at: now,
+        existing_account: None,
     })
 }

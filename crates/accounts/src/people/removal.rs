@@ -15,7 +15,12 @@ use triton_metadata::{
 };
 use triton_records::RecordKey;
 
-use crate::{Accounts, AuditDetail, Identity, people::users, records::UserRecord};
+use crate::{
+    Accounts, AuditDetail, Identity,
+    people::users,
+    records::{InvitationRecord, UserRecord},
+    routes::invitation_routes::INVITATIONS_MAX,
+};
 
 /// The number of saved changes that one commit rewrites.
 const ACTIVITIES_PER_CHANGE: usize = 100;
@@ -38,13 +43,24 @@ impl Accounts {
             self.erase_name(user).await?;
         }
         if let Some(address) = &user.email {
-            self.journal().commit(Change::new().delete(RecordKey::account_request(address), Expect::Anything)).await?;
+            self.delete_requests_from(address).await?;
         }
         users::delete(self, user.id).await?;
         let name = (!erase_name).then(|| AuditDetail::new(&user.name));
         self.audit(caller, "DELETE", &route::USER.replace("{id}", &user.id.to_string()), None, name.as_ref()).await;
         if erase_name && caller.user_id() == Some(user.id) {
             self.erase_name(user).await?;
+        }
+        Ok(())
+    }
+
+    /// Deletes the open request for an account, and the invitations that earlier ones have become.
+    async fn delete_requests_from(&self, address: &str) -> Result<(), ApiError> {
+        self.journal().commit(Change::new().delete(RecordKey::account_request(address), Expect::Anything)).await?;
+        for (key, invitation) in self.store().list::<InvitationRecord>("invitation/", INVITATIONS_MAX).await? {
+            if invitation.value.requester.is_some_and(|requester| requester.email.eq_ignore_ascii_case(address)) {
+                self.journal().commit(Change::new().delete(key, Expect::Anything)).await?;
+            }
         }
         Ok(())
     }

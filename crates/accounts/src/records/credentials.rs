@@ -4,7 +4,10 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_api::{
     InvitationId, TokenId, UnknownFields, UserId,
-    rest::account::{Role, SIGN_IN_VALID_FOR, Scope, Session, Token},
+    rest::{
+        account::{Role, SIGN_IN_VALID_FOR, Scope, Session, Token},
+        taking_part::Requester,
+    },
 };
 
 use crate::launches::Launch;
@@ -132,9 +135,18 @@ pub struct InvitationRecord {
     /// The number of people who have accepted it.
     #[serde(default)]
     pub uses: u32,
-    /// The address to which it was mailed.
+    /// The address to which the site mails it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub email: Option<String>,
+    /// The id of that mail in the outbox.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mail_id: Option<String>,
+    /// True if the mail server has accepted that mail.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_mailed: bool,
+    /// The visitor who has asked for it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub requester: Option<Requester>,
     /// The person who created it.
     #[serde(default)]
     pub created_by: Option<UserId>,

@@ -17,6 +17,7 @@ use triton_api::{
         activity::ActivityKind,
         feature::Feature,
         people::INVITATION_USES_MAX,
+        taking_part::Requester,
     },
 };
 use triton_http::{
@@ -56,8 +57,12 @@ const LEADER_USES_MAX: u32 = 100;
 /// The number of conflicts that an acceptance survives, in addition to one for each use of the invitation.
 const OTHER_CONFLICTS_MAX: u32 = 8;
 
-pub(super) fn view(accounts: &Accounts, headers: &HeaderMap, record: &InvitationRecord) -> Invitation {
-    Invitation {
+pub(super) async fn view(
+    accounts: &Accounts,
+    headers: &HeaderMap,
+    record: &InvitationRecord,
+) -> Result<Invitation, ApiError> {
+    Ok(Invitation {
         id: record.id,
         url: accounts.page_address(headers, &record.path()),
         role: record.role,
@@ -67,7 +72,9 @@ pub(super) fn view(accounts: &Accounts, headers: &HeaderMap, record: &Invitation
         uses_max: record.uses_max.unwrap_or(1),
         uses: record.uses,
         email: record.email.clone(),
-    }
+        mail_state: accounts.mail_state_of(record).await?,
+        requester: record.requester.clone(),
+    })
 }
 
 /// List the open invitations.
@@ -85,8 +92,11 @@ pub(super) async fn list_invitations(
     authority: GroupAuthority,
     headers: HeaderMap,
 ) -> Result<Json<Page<Invitation>>, ApiError> {
-    let open = open_invitations(&accounts, &authority).await?;
-    Ok(Json(Page { items: open.iter().map(|record| view(&accounts, &headers, record)).collect(), next_cursor: None }))
+    let mut items = Vec::new();
+    for record in open_invitations(&accounts, &authority).await? {
+        items.push(view(&accounts, &headers, &record).await?);
+    }
+    Ok(Json(Page { items, next_cursor: None }))
 }
 
 async fn open_invitations(accounts: &Accounts, authority: &GroupAuthority) -> Result<Vec<InvitationRecord>, ApiError> {
@@ -165,8 +175,8 @@ pub(super) async fn create_invitation(
     headers: HeaderMap,
     Json(new): Json<NewInvitation>,
 ) -> Result<Response, ApiError> {
-    let record = invite(&accounts, &authority, &identity, new, Change::new()).await?;
-    let invitation = Json(view(&accounts, &headers, &record));
+    let record = invite(&accounts, &authority, &identity, new, None, Change::new()).await?;
+    let invitation = Json(view(&accounts, &headers, &record).await?);
     if record.appointment.is_some() {
         accounts.note(&identity, of_leader("group-invitation-created", ActivityKind::InvitationCreated, &record)).await;
         return Ok((StatusCode::CREATED, Extension(Unaudited), invitation).into_response());
@@ -180,6 +190,7 @@ pub(super) async fn invite(
     authority: &GroupAuthority,
     identity: &Identity,
     new: NewInvitation,
+    requester: Option<Requester>,
     change: Change,
 ) -> Result<InvitationRecord, ApiError> {
     let now = accounts.now();
@@ -205,15 +216,20 @@ pub(super) async fn invite(
     if let Some(address) = &new.email {
         check_mail(accounts, identity, address).await?;
     }
+    let id = InvitationId::generate();
+    let mail = new.email.is_some().then(|| Letter::Invitation { id }.record(now));
     let record = InvitationRecord {
         v: 1,
-        id: InvitationId::generate(),
+        id,
         secret: links::new_secret(),
         role: new.role,
         groups: checked_groups(&groups)?,
         uses_max: new.uses_max,
         uses: 0,
         email: new.email,
+        mail_id: mail.as_ref().map(|mail| mail.id.clone()),
+        is_mailed: false,
+        requester,
         created_by: identity.user_id(),
         appointment,
         expires_at,
@@ -228,8 +244,8 @@ pub(super) async fn invite(
     for (key, _) in expired.into_iter().take(100) {
         change = change.delete(key.clone(), Expect::Anything);
     }
-    if record.email.is_some() {
-        change = change.with_message(&Letter::Invitation { id: record.id }.record(accounts.now()))?;
+    if let Some(mail) = &mail {
+        change = change.with_message(mail)?;
     }
     accounts.journal().commit(change).await?;
     Ok(record)
@@ -266,7 +282,7 @@ pub(super) async fn show_invitation(
     Path(token): Path<String>,
     Query(query): Query<InvitationQuery>,
 ) -> Result<Json<OpenInvitation>, ApiError> {
-    let InvitationRecord { created_by, role, groups, expires_at, .. } = find(&accounts, &token).await?.value;
+    let InvitationRecord { created_by, role, groups, expires_at, requester, .. } = find(&accounts, &token).await?.value;
     let invited_by = match created_by {
         Some(id) => accounts.user(id).await?.and_then(|user| user.chosen_name()),
         None => None,
@@ -275,7 +291,8 @@ pub(super) async fn show_invitation(
         Some(name) => Some(free_name(&accounts, &name).await?),
         None => None,
     };
-    Ok(Json(OpenInvitation { invited_by, role, groups, expires_at, free_name }))
+    let requested_name = requester.map(|requester| requester.name);
+    Ok(Json(OpenInvitation { invited_by, role, groups, expires_at, requested_name, free_name }))
 }
 
 /// Accept an invitation.

@@ -8,7 +8,7 @@ use triton_api::{
     rest::{
         account::{Invitation, NewInvitation, Role},
         activity::ActivityKind,
-        taking_part::{AccountRequest, NewAccountRequest, route},
+        taking_part::{AccountRequest, NewAccountRequest, Requester, route},
     },
 };
 use triton_http::{
@@ -57,13 +57,21 @@ pub(super) async fn list(
     caller: Identity,
 ) -> Result<Json<Page<AccountRequest>>, ApiError> {
     caller.require_admin()?;
-    Ok(Json(Page { items: accounts.account_requests().await?, next_cursor: None }))
+    let mut items = accounts.account_requests().await?;
+    let addresses: Vec<&str> = items.iter().map(|request| request.email.as_str()).collect();
+    let known = accounts.store().names_with_addresses(&addresses).await?;
+    for request in &mut items {
+        let account = known.iter().find(|(address, _)| address.eq_ignore_ascii_case(&request.email));
+        request.existing_account = account.map(|(_, name)| name.clone());
+    }
+    Ok(Json(Page { items, next_cursor: None }))
 }
 
 /// Approve a request for an account.
 ///
 /// It becomes the invitation of a viewer, who can watch everything that is shared with everyone with an account. If the
-/// invitation has no `email`, this site sends no mail: send its `url` yourself.
+/// invitation has no `email`, this site sends no mail: send its `url` yourself. The list of invitations keeps the visitor's
+/// name and address in `requester`, and tells in `mail_state` if the mail has gone out.
 #[utoipa::path(
     post, path = route::APPROVAL, tag = "accounts", operation_id = "approveAccountRequest",
     params(("id" = AccountRequestId, Path, description = "The id of the request.")),
@@ -82,12 +90,14 @@ pub(super) async fn approve(
 ) -> Result<impl IntoResponse, ApiError> {
     caller.require_admin()?;
     let (request, deletion) = find(&accounts, id?.0).await?;
-    let email = accounts.sends_mail().then_some(request.email);
+    let email = accounts.sends_mail().then(|| request.email.clone());
+    let requester = Some(Requester { name: request.name, email: request.email });
     let new = NewInvitation { role: Role::Viewer, groups: Vec::new(), expires_at: None, uses_max: None, email };
-    let record = invitation_routes::invite(&accounts, &GroupAuthority::Admin, &caller, new, deletion).await?;
+    let record =
+        invitation_routes::invite(&accounts, &GroupAuthority::Admin, &caller, new, requester, deletion).await?;
     let noted = NotedChange::of_people("account-request-approved", None, None);
     accounts.note(&caller, vec![NotedChange { kind: ActivityKind::InvitationCreated, ..noted }]).await;
-    Ok((StatusCode::CREATED, Extension(Unaudited), Json(invitation_routes::view(&accounts, &headers, &record))))
+    Ok((StatusCode::CREATED, Extension(Unaudited), Json(invitation_routes::view(&accounts, &headers, &record).await?)))
 }
 
 /// Decline a request for an account.

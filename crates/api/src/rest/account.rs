@@ -9,9 +9,10 @@ use utoipa::{
 };
 
 use super::{
-    mail::{EmailAddress, MailNotices},
+    mail::{EmailAddress, MailNotices, MailState},
     schema::{Name, NewPassword},
     second_factor::SecondFactor,
+    taking_part::Requester,
 };
 use crate::{InvitationId, TokenId, UserId};
 
@@ -406,9 +407,15 @@ pub struct Invitation {
     #[serde(default)]
     #[schema(required)]
     pub uses: u32,
-    /// The address to which it was mailed.
+    /// The address to which the site mails it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub email: Option<String>,
+    /// The state of that mail.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "super::open_enum::optional")]
+    pub mail_state: Option<MailState>,
+    /// The visitor who has asked for it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub requester: Option<Requester>,
 }
 
 /// The invitations of servers without the field work once.
@@ -429,6 +436,9 @@ pub struct OpenInvitation {
     pub groups: Vec<String>,
     /// The time at which the invitation expires.
     pub expires_at: Timestamp,
+    /// The name with which the invited person has asked for an account.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub requested_name: Option<String>,
     /// The user name from the query if nobody has it, or else a similar one that is free.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub free_name: Option<String>,

@@ -71,6 +71,21 @@ impl MailNotices {
     }
 }
 
+/// The progress of a mail.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum MailState {
+    /// The mail server has not got it yet.
+    Waiting,
+    /// The mail server has accepted it.
+    Sent,
+    /// The mail server has not accepted it. Unless the server has refused the address, the site tries again for a week.
+    Failed,
+    /// A value that only a newer server knows.
+    #[serde(skip_deserializing)]
+    Unknown,
+}
+
 /// A request for a test mail.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]

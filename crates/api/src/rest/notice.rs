@@ -22,8 +22,8 @@ pub const NOTICES_MAX: usize = 50;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Notice {
     /// `new-video`, `broadcast`, `shared`, `question`, `reply`, `feedback`, `hand-in`, `due`, `reminder`, `deletion`,
-    /// `failed`, `lost`, `warning`, `assignment`, `assignment-due`, `assignment-reminder`, `report` or `account-request`.
-    /// Later versions add kinds: show `text` for an unknown one.
+    /// `failed`, `lost`, `warning`, `assignment`, `assignment-due`, `assignment-reminder`, `report`, `takedown` or
+    /// `account-request`. Later versions add kinds: show `text` for an unknown one.
     #[schema(example = "new-video")]
     pub kind: String,
     /// The time of its latest event.

@@ -66,6 +66,8 @@ codes! {
     OutdatedTimes = "outdated-times" in "PATCH videos/{id}, PUT videos/{id}/cuts, PUT videos/{id}/poster, \
         POST videos/{id}/comments, PUT videos/{id}/captions/{language}, POST videos/{id}/captions/{language}, \
         PUT videos/{id}/descriptions/{language}, GET videos/{id}/uncut/{file}";
+    /// An administrator has taken the video down. Only administrators can restore it.
+    TakenDown = "taken-down" in "POST videos/{id}/restore";
     /// The link works again when the pending edit of its video is ready.
     VideoBeingEdited = "video-being-edited" in "POST links/{token}";
     /// Everybody can watch without a link, so its password would protect nothing.

@@ -23,6 +23,8 @@ pub mod route {
     pub const REPORTS: &str = "/api/v1/reports";
     /// Settle a report.
     pub const REPORT: &str = "/api/v1/reports/{id}";
+    /// Remove the subject of a report.
+    pub const REMOVAL: &str = "/api/v1/reports/{id}/removal";
 }
 
 /// The maximum length of the message in a request or a report, in characters.
@@ -57,6 +59,18 @@ pub struct AccountRequest {
     pub message: String,
     /// The time of the request.
     pub created_at: Timestamp,
+    /// The user name of an account that has this address already.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub existing_account: Option<String>,
+}
+
+/// The visitor whose request has become an invitation. Nobody has checked the name or the address.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Requester {
+    /// The name of the visitor.
+    pub name: String,
+    /// The address for the invitation.
+    pub email: String,
 }
 
 /// The likes of a video.
@@ -88,13 +102,19 @@ pub struct ContentReport {
     pub id: ReportId,
     /// The video.
     pub video_id: VideoId,
-    /// Its title. Null if it is deleted.
+    /// Its present title.
+    pub video_title: String,
+    /// True if the video is in the trash, from which it can return.
+    pub is_in_trash: bool,
+    /// True if the reported video plays another version now, for example after a cut or with a new file.
+    pub has_new_version: bool,
+    /// The text at the time of the report, if it has changed since: that of the comment, or the video's title and description.
     #[schema(required)]
-    pub video_title: Option<String>,
+    pub reported_text: Option<String>,
     /// The comment. Null if the report is about the video.
     #[schema(required)]
     pub comment_id: Option<CommentId>,
-    /// The present text of the comment. Null if it is deleted.
+    /// The present text of the comment.
     #[schema(required)]
     pub comment_text: Option<String>,
     /// The display name of the comment's author.

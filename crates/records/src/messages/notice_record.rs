@@ -78,6 +78,7 @@ pub enum NoticeKind {
     AssignmentDue,
     AssignmentReminder,
     Report,
+    Takedown,
     AccountRequest,
     /// A kind that only a newer version knows.
     #[serde(other)]

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use triton_api::{
-    BlobKey, Generation, Language, ProblemType, Refusal, VideoId,
+    BlobKey, Generation, Language, ProblemCode, ProblemType, Refusal, VideoId,
     rest::{
         caption::CAPTIONS_MAX,
         editing::TimeRange,
@@ -87,6 +87,10 @@ pub enum Event<'a> {
     Reviewed,
     Deleted,
     Undeleted,
+    /// An administrator has deleted it after a report. It may be in the trash already.
+    TakenDown,
+    /// An administrator has restored it. Only this event ends a takedown.
+    Reinstated,
     /// The note with this name is stored.
     Noted(String),
     /// A check has found that the storage lacks these blobs, and no others.
@@ -102,7 +106,8 @@ impl Event<'_> {
         matches!(self, Self::Received(_) | Self::Planned(_) | Self::Recovered(_))
             || matches!(self, Self::Broadcast(_) | Self::VersionDescribed(..) | Self::EncodeTimeChosen(_))
             || matches!(self, Self::TranscriptionRequested(Occasion::Upload, _) | Self::SlidesHidden(_))
-            || matches!(self, Self::Described(_) | Self::Reviewed | Self::TranscriptionCancelled | Self::Undeleted)
+            || matches!(self, Self::Described(_) | Self::Reviewed | Self::TranscriptionCancelled)
+            || matches!(self, Self::Undeleted | Self::Reinstated)
     }
 }
 
@@ -212,7 +217,9 @@ impl Media {
             Event::VersionDescribed(generation, description) => self.describe_version(generation, description)?,
             Event::Reviewed => self.review(now),
             Event::Deleted => self.deleted_at = Some(now),
-            Event::Undeleted => self.deleted_at = None,
+            Event::Undeleted => self.undelete()?,
+            Event::TakenDown => self.take_down(now),
+            Event::Reinstated => self.reinstate(),
             Event::Noted(name) => self.note = Some(name),
             Event::Checked(lost) => self.take_losses(lost, now),
             Event::Restored(blobs) => self.restore(blobs, now)?,
@@ -223,6 +230,26 @@ impl Media {
         self.remember_version(version);
         self.remember_length(length);
         Ok(self)
+    }
+
+    fn undelete(&mut self) -> Result<(), Refusal> {
+        if self.is_taken_down {
+            let reason =
+                "An administrator has taken this video down after a report. Only administrators can restore it.";
+            return Err(Refusal::new(ProblemType::Forbidden, reason).with_code(ProblemCode::TakenDown));
+        }
+        self.deleted_at = None;
+        Ok(())
+    }
+
+    fn take_down(&mut self, now: Timestamp) {
+        self.deleted_at.get_or_insert(now);
+        self.is_taken_down = true;
+    }
+
+    fn reinstate(&mut self) {
+        self.deleted_at = None;
+        self.is_taken_down = false;
     }
 
     /// Also ends a transcription that they make pointless: one in their language, or that of a new upload before its

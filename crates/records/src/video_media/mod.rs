@@ -122,6 +122,9 @@ pub struct Media {
     /// The time at which it was deleted. It can be restored until the janitor removes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deleted_at: Option<Timestamp>,
+    /// True if an administrator has deleted it after a report.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_taken_down: bool,
     /// True if a recovery had to guess the file or the cuts. The video is withheld until somebody has looked at it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub needs_review: bool,

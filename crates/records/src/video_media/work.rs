@@ -51,6 +51,7 @@ impl Media {
             slides_hidden: false,
             chosen_poster: None,
             deleted_at: None,
+            is_taken_down: false,
             needs_review: false,
             set_aside: BTreeSet::new(),
             lost_blobs: BTreeSet::new(),

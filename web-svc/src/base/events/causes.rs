@@ -23,6 +23,10 @@ pub(crate) fn of_video(
     by: Option<UserId>,
     now: Timestamp,
 ) -> Vec<NoticeEntry> {
+    if after.is_taken_down && before.is_some_and(|before| !before.is_taken_down) {
+        let notice = NoticeEntry::new(NoticeKind::Takedown, Recipient::owner_of(after), now);
+        return vec![NoticeEntry { videos: vec![after.id], ..notice }];
+    }
     if is_no_news(before, after) {
         return Vec::new();
     }

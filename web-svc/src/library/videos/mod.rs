@@ -10,6 +10,7 @@ pub(crate) mod lifecycle;
 pub(crate) mod posters;
 pub mod routes;
 pub(crate) mod slides;
+pub(crate) mod takedown;
 pub(crate) mod transcription;
 pub mod watch_positions;
 

@@ -55,6 +55,7 @@ pub(crate) async fn deliver(app: &Messages, message: &OutboxRecord) -> Result<At
     if let Letter::Bundle { letters } = letter {
         return unpack(app, message, &letters).await;
     }
+    let invitation = if let Letter::Invitation { id } = letter { Some(id) } else { None };
     let site = site::read(&app.store).await?;
     let writer = Writer { app, url, site: &site.name };
     let Some(mail) = Box::pin(writer.write(letter)).await? else { return Ok(Outcome::Dropped.into()) };
@@ -64,10 +65,15 @@ pub(crate) async fn deliver(app: &Messages, message: &OutboxRecord) -> Result<At
     };
     // A failure to read must come before the mail is sent, or the mail would be repeated.
     let change = Trouble::read(&app.store).await?.map_or_else(Change::new, |_| Trouble::end());
-    match smtp.send(&built, SEND_TIMEOUT).await {
-        Ok(()) => Ok(Attempt { outcome: Outcome::Delivered, change }),
-        Err(failure) => failed(app, message, &failure).await,
+    if let Err(failure) = smtp.send(&built, SEND_TIMEOUT).await {
+        return failed(app, message, &failure).await;
     }
+    if let Some(id) = invitation
+        && let Err(error) = app.accounts.record_mailed_invitation(id).await
+    {
+        tracing::warn!(message.id, ?error, "an invitation was sent, but will be listed as failed");
+    }
+    Ok(Attempt { outcome: Outcome::Delivered, change })
 }
 
 async fn failed(app: &Messages, message: &OutboxRecord, failure: &Failure) -> Result<Attempt, ApiError> {

@@ -145,11 +145,11 @@ impl Round {
     fn kinds(self) -> Vec<NoticeKind> {
         use NoticeKind::{
             AccountRequest, Assignment, AssignmentDue, Broadcast, Deletion, Due, Failed, Feedback, HandIn, NewVideo,
-            Question, Reply, Report, Shared, Warning,
+            Question, Reply, Report, Shared, Takedown, Warning,
         };
         match self {
             Self::Urgent => {
-                vec![Broadcast, Question, Reply, Feedback, Due, Assignment, AssignmentDue, Deletion, Warning]
+                vec![Broadcast, Question, Reply, Feedback, Due, Assignment, AssignmentDue, Deletion, Takedown, Warning]
             }
             Self::Videos => vec![NewVideo, Shared, HandIn, Failed, Report, AccountRequest],
             Self::Daily => [Self::Urgent.kinds(), Self::Videos.kinds()].concat(),

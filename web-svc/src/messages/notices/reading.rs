@@ -23,7 +23,7 @@ use crate::{
     base::catalogue::Catalogue,
     library::{channels, collections::entries, links::hand_ins},
     messages::Messages,
-    teaching::{comments, moderation, statistics::attendance::own_progress},
+    teaching::{comments, statistics::attendance::own_progress},
 };
 
 /// The number of videos and comments that one list looks at.
@@ -203,7 +203,8 @@ impl List<'_> {
             return Ok(holds.then_some((entry.kind, notice)));
         };
         let video = self.app.store.video(id).await?.map(|video| video.value);
-        let Some(video) = video.filter(|video| video.deleted_at.is_none()) else { return Ok(None) };
+        let is_takedown = entry.kind == NoticeKind::Takedown;
+        let Some(video) = video.filter(|video| video.deleted_at.is_none() || is_takedown) else { return Ok(None) };
         (notice.video_id, notice.video_title) = (Some(id), Some(video.title.clone()));
         if let Some(comment) = entry.comment {
             let Some(text) = comments::readable_text(self.app, self.caller, &video, entry.collection, comment).await?
@@ -256,7 +257,7 @@ impl List<'_> {
     async fn of_moderation(&self, entry: &NoticeEntry) -> Result<Option<Notice>, ApiError> {
         let count = match entry.kind {
             _ if !self.caller.is_admin() => 0,
-            NoticeKind::Report => moderation::open_reports(self.app).await?.len(),
+            NoticeKind::Report => self.app.store.open_reports().await?.len(),
             _ => self.app.accounts.account_requests().await?.len(),
         };
         Ok((count > 0).then(|| Notice { count, ..texts::blank(entry, None) }))
@@ -297,6 +298,10 @@ impl List<'_> {
         Ok(match (kind, collection) {
             (NoticeKind::HandIn, _) => {
                 is_at_home && may(self.caller, Action::Manage, video, collection, self.app.now())
+            }
+            (NoticeKind::Takedown, _) => {
+                let home = self.app.store.home_of(video).await?;
+                video.is_taken_down && may(self.caller, Action::Manage, video, home.as_ref(), self.app.now())
             }
             (NoticeKind::Lost, _) => {
                 let home = self.app.store.home_of(video).await?;

@@ -32,6 +32,7 @@ pub(super) fn blank(entry: &NoticeEntry, collection: Option<&CollectionRecord>) 
 pub(super) fn path(kind: NoticeKind, notice: &Notice) -> String {
     let within = notice.collection_id.map(|id| format!("c={id}"));
     match (notice.video_id, notice.collection_id) {
+        _ if kind == NoticeKind::Takedown => "/trash".to_owned(),
         (Some(video), _) if notice.count == 1 || notice.comment_id.is_some() => {
             let query: Vec<String> =
                 within.into_iter().chain(notice.comment_id.map(|id| format!("comment={id}"))).collect();
@@ -65,6 +66,7 @@ pub(super) fn sentence(kind: NoticeKind, notice: &Notice, catalogue: &Catalogue,
         NoticeKind::AssignmentDue => "notice-assignment-due",
         NoticeKind::AssignmentReminder => "notice-assignment-reminder",
         NoticeKind::Report => "notice-report",
+        NoticeKind::Takedown => "notice-takedown",
         NoticeKind::AccountRequest => "notice-account-request",
         NoticeKind::Warning | NoticeKind::Unknown => "notice-warning",
     };

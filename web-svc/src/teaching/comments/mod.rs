@@ -26,7 +26,7 @@ use self::{
     discussion::{Found, Visit},
     writing::REPLIES_MAX,
 };
-pub(crate) use self::{rates::CommentRates, shared_threads::SharedThreads};
+pub(crate) use self::{rates::CommentRates, shared_threads::SharedThreads, writing::delete_with_replies};
 use crate::teaching::Teaching;
 
 /// The text of a comment, if the caller may read it and watch its video. A `collection` must be that of its discussion.

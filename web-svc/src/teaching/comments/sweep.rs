@@ -1,4 +1,4 @@
-//! Deletes the comments of deleted videos, collections, people and threads, and the likes of deleted videos.
+//! Deletes the comments of deleted videos, collections, people and threads, the likes of deleted videos, and the reports about all these.
 //!
 //! They are too many for the change that deletes their owner, and nobody can read them after it. Each round looks at all
 //! comments, so it also finishes the work of a leader that has crashed.
@@ -74,6 +74,7 @@ async fn round(app: &Teaching) -> Result<bool, ApiError> {
     for discussion in discussions {
         delete(app, &app.store.discussion_records(discussion).await?).await?;
     }
+    delete_lost_reports(app).await?;
     Ok(!comments.is_empty() || !likes.is_empty())
 }
 
@@ -84,7 +85,20 @@ pub(crate) async fn forget(app: &Teaching, collection: CollectionId) -> Result<(
         keys.retain(|key| *key != discussion.closing_key());
         delete(app, &keys).await?;
     }
-    Ok(())
+    delete_lost_reports(app).await
+}
+
+/// Reports have a copy of their subject's text, which must not outlive it.
+pub(crate) async fn delete_lost_reports(app: &Teaching) -> Result<(), ApiError> {
+    // A report may arrive before its subject, and an import may begin or end during the search.
+    if app.store.is_receiving_records().await? {
+        return Ok(());
+    }
+    let reports = app.store.lost_reports().await?;
+    if app.store.is_receiving_records().await? {
+        return Ok(());
+    }
+    delete(app, &reports).await
 }
 
 /// Empties the comments of a leaving person that have replies, so that these stay. With `erase`, deletes the replies instead.

@@ -21,11 +21,12 @@ use triton_records::{CommentRecord, NoticeEntry, NoticeKind, NoticeRecord, Recip
 
 use super::{
     discussion::{Discussion, Found, Visit},
-    thread_list,
+    sweep, thread_list,
 };
 use crate::{
     base::events::{self, Event},
     library::{channels, live::stored_segments::original_ms},
+    teaching::Teaching,
 };
 
 /// A thread with all its replies fits into one change.
@@ -231,11 +232,19 @@ pub(super) async fn edit(visit: &Visit<'_>, id: CommentId, patch: &CommentPatch)
     Ok(thread.replies.iter().find(|reply| reply.id == id).cloned().unwrap_or(thread))
 }
 
-/// Deletes a comment with its replies. The sweep finds a reply that arrives at the same moment.
 pub(super) async fn delete(visit: &Visit<'_>, id: CommentId) -> Result<(), ApiError> {
     require_writing(visit.caller)?;
     let comment = find_deletable(visit, id).await?;
-    let app = visit.app;
+    delete_with_replies(visit.app, visit.caller, id, &comment).await
+}
+
+/// The caller must have the right to delete the comment. The sweep finds a reply that arrives at the same moment.
+pub(crate) async fn delete_with_replies(
+    app: &Teaching,
+    caller: &Identity,
+    id: CommentId,
+    comment: &CommentRecord,
+) -> Result<(), ApiError> {
     let author = comment.author;
     let replies = app.store.replies(comment.video_id, &[id], REPLIES_MAX).await?;
     // The notices go too, so that writing and deleting cannot push others out of a teacher's list.
@@ -243,14 +252,14 @@ pub(super) async fn delete(visit: &Visit<'_>, id: CommentId) -> Result<(), ApiEr
         let keys = replies.iter().map(|reply| reply.id).chain([id]).map(key_of);
         app.journal.commit(keys.fold(Change::new(), |change, key| change.delete(key, Expect::Anything))).await?;
     }
-    if author != visit.person {
-        let video = Some(visit.video.id);
+    if Some(author) != caller.viewer_id() {
+        let video = Some(comment.video_id);
         let collection = comment.collection_id;
         let noted =
             NotedChange { video, collection, person: Some(author), ..NotedChange::of_access("comment-deleted") };
-        app.accounts.note(visit.caller, vec![noted]).await;
+        app.accounts.note(caller, vec![noted]).await;
     }
-    Ok(())
+    sweep::delete_lost_reports(app).await
 }
 
 /// An administrator can delete a reported comment even after its discussion was turned off, or has lost the video.

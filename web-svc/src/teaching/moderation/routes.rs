@@ -20,7 +20,11 @@ use crate::{
 };
 
 pub(crate) fn routes() -> OpenApiRouter<Teaching> {
-    OpenApiRouter::new().routes(routes!(create)).routes(routes!(list)).routes(routes!(settle))
+    OpenApiRouter::new()
+        .routes(routes!(create))
+        .routes(routes!(list))
+        .routes(routes!(settle))
+        .routes(routes!(remove_subject))
 }
 
 /// Report a video or a comment.
@@ -50,6 +54,8 @@ async fn create(
 }
 
 /// List the open reports.
+///
+/// A report ends when its comment is deleted, or when its video is taken down or deleted permanently.
 #[utoipa::path(
     get, path = route::REPORTS, tag = "site", operation_id = "listReports",
     responses(
@@ -60,15 +66,15 @@ async fn create(
 async fn list(State(app): State<Teaching>, caller: Identity) -> Result<Json<Page<ContentReport>>, ApiError> {
     caller.require_admin()?;
     let mut items = Vec::new();
-    for report in moderation::open_reports(&app).await? {
-        items.push(moderation::view(&app, report).await?);
+    for report in app.store.open_reports().await? {
+        items.extend(moderation::view(&app, report).await?);
     }
     Ok(Json(Page { items, next_cursor: None }))
 }
 
 /// Settle a report.
 ///
-/// This also settles the other reports about the same video or comment. To remove that, delete it first.
+/// This also settles the other reports about the same video or comment, which stays as it is.
 #[utoipa::path(
     delete, path = route::REPORT, tag = "site", operation_id = "settleReport",
     params(("id" = ReportId, Path, description = "The id of the report.")),
@@ -85,4 +91,26 @@ async fn settle(
 ) -> Result<StatusCode, ApiError> {
     caller.require_admin()?;
     moderation::settle(&app, id?.0).await.map(|()| StatusCode::NO_CONTENT)
+}
+
+/// Remove the subject of a report.
+///
+/// A comment is deleted with its replies. A video is taken down, even if it is in the trash already: its owner gets a notice, and
+/// only administrators can restore it. All reports about the subject end.
+#[utoipa::path(
+    post, path = route::REMOVAL, tag = "site", operation_id = "removeReported",
+    params(("id" = ReportId, Path, description = "The id of the report.")),
+    responses(
+        (status = 204, description = "The subject is removed."),
+        (status = 403, description = "Only administrators can do this."),
+        (status = 404, description = "The report does not exist."),
+    )
+)]
+async fn remove_subject(
+    State(app): State<Teaching>,
+    caller: Identity,
+    id: Result<Path<ReportId>, ApiError>,
+) -> Result<StatusCode, ApiError> {
+    caller.require_admin()?;
+    Box::pin(moderation::remove_subject(&app, &caller, id?.0)).await.map(|()| StatusCode::NO_CONTENT)
 }

@@ -51,7 +51,8 @@ pub(super) async fn disable_and_delete(
         }
     }
     sweep::settle_replies_to(app, id, removal.erase_replies).await?;
-    app.accounts.finish_removal(caller, &user, removal.erase_name).await
+    app.accounts.finish_removal(caller, &user, removal.erase_name).await?;
+    sweep::delete_lost_reports(app).await
 }
 
 /// The numbers of uploaded and of handed-in videos that a removal would put into the trash.

@@ -163,9 +163,12 @@ fn access_for_taking_part(operation: &str) -> Option<Access> {
     Some(match operation {
         "requestAccount" => Access::Everybody,
         "showLikes" | "likeVideo" | "unlikeVideo" | "createReport" => Access::OfVideo,
-        "listAccountRequests" | "approveAccountRequest" | "declineAccountRequest" | "listReports" | "settleReport" => {
-            Access::Admins
-        }
+        "listAccountRequests"
+        | "approveAccountRequest"
+        | "declineAccountRequest"
+        | "listReports"
+        | "settleReport"
+        | "removeReported" => Access::Admins,
         _ => return None,
     })
 }

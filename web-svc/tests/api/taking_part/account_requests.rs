@@ -1,5 +1,6 @@
 //! A request for an account costs little, tells nothing, and becomes an invitation.
 
+use futures_util::future::join_all;
 use reqwest::{Client, Method};
 use serde_json::{Value, json};
 
@@ -35,8 +36,11 @@ async fn approved_request_becomes_the_invitation_of_a_viewer() {
     let invitation = admin.send(Method::POST, &approval, Value::Null, 201).await;
     admin.send(Method::POST, &approval, Value::Null, 404).await;
     assert!(unread(admin).await.is_empty());
+    let listed = admin.json("/api/v1/invitations").await["items"][0].take();
+    assert_eq!(listed["requester"], json!({"name": "Nora", "email": "nora@example.org"}));
 
     let path = format!("/api/v1/invitations/{}", token(&invitation));
+    assert_eq!(school.people.anonymous.json(&path).await["requested_name"], "Nora");
     let session =
         school.people.anonymous.send(Method::POST, &path, json!({"name": "nora", "password": PASSWORD}), 201).await;
     assert_eq!((&session["user"]["role"], &session["user"]["groups"]), (&json!("viewer"), &json!([])));
@@ -98,4 +102,29 @@ async fn patient_client_cannot_fill_the_list() {
     assert_eq!(ask(&school, 2, "other@example.org").await.0, 202);
     assert_eq!(school.people.admin.status(Method::DELETE, &first_path(&school).await).await, 204);
     assert_eq!(ask(&school, 1, "more@example.org").await.0, 202);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn request_names_the_account_with_its_address_whose_removal_ends_the_invitation() {
+    let (school, _) = school_with(SETTING).await;
+    let (admin, viewer) = (&school.people.admin, &school.people.viewer);
+    admin.send(Method::PATCH, &user_path(viewer).await, json!({"email": "vera@Example.org"}), 200).await;
+    ask(&school, 1, "Vera@example.org").await;
+    ask(&school, 1, "nora@example.org").await;
+    let listed = admin.json(REQUESTS).await["items"].take();
+    assert_eq!([&listed[0]["existing_account"], &listed[1]["existing_account"]], [&json!("viewer"), &Value::Null]);
+    for _ in 0..2 {
+        admin.send(Method::POST, &format!("{}/approval", first_path(&school).await), Value::Null, 201).await;
+    }
+    remove(&school, viewer).await;
+    assert_eq!(count_records(&school, "invitation/").await, 1);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn simultaneous_requests_cause_one_notice() {
+    let (school, _) = school_with(SETTING).await;
+    let notices = count_records(&school, "notice/").await;
+    join_all((1..20).map(async |client| ask(&school, client, &format!("{client}@example.org")).await)).await;
+    assert_eq!(count_records(&school, "account-request/").await, 19);
+    assert_eq!(count_records(&school, "notice/").await, notices + 1);
 }

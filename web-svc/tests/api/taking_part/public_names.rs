@@ -63,6 +63,12 @@ async fn creator_with_a_channel_is_never_named_otherwise() {
     assert_eq!(owner.json(&list).await["public_name"], "Workshop");
     comment(owner, &video, json!({"text": "Thanks", "public": true})).await;
     assert_eq!(author().await, "Workshop");
+    let question = comment(&school.people.viewer, &video, json!({"text": "Which glue?", "public": true})).await;
+    comment(owner, &video, json!({"text": "Hide glue", "public": true, "reply_to": question["id"]})).await;
+    let question = question["id"].as_str().unwrap();
+    let page = school.people.anonymous.json(&format!("{list}?comment={question}")).await;
+    assert_eq!(page["linked"]["replies"][0]["author"], "Workshop");
+    assert_eq!(owner.status(Method::DELETE, &format!("{list}/{question}")).await, 204);
 
     owner.send(Method::PUT, &channel, json!({"handle": "workshop", "name": "Woodwork"}), 200).await;
     assert_eq!(author().await, "Woodwork");

@@ -4,7 +4,7 @@ use reqwest::Method;
 use serde_json::json;
 use triton_records::RecordKey;
 
-use super::{MailServer, add_pupil, address, token, until_outbox_is_empty};
+use super::{MailServer, add_pupil, address, invite, token, until_outbox_is_empty};
 use crate::support::{
     authenticator::Authenticator,
     callers::{Caller, PASSWORD},
@@ -160,4 +160,15 @@ async fn visitor_who_asks_for_an_account_gets_a_mail_only_after_the_approval() {
     admin.send(Method::POST, &format!("{requests}/{}/approval", id.as_str().unwrap()), json!({}), 201).await;
     let invitation = format!("/api/v1/invitations/{}", token(&server.mail("nora", 1).await, "invite"));
     assert_eq!(visitor.json(&invitation).await["role"], "viewer");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn invitation_tells_if_its_mail_has_gone_out() {
+    let server = MailServer::start(&[]).await;
+    let (web, admin) = server.with_app().await;
+    invite(&admin, "nora").await;
+    invite(&admin, "unknown").await;
+    until_outbox_is_empty(&web).await;
+    let listed = admin.json("/api/v1/invitations").await["items"].take();
+    assert_eq!([&listed[0]["mail_state"], &listed[1]["mail_state"]], ["sent", "failed"]);
 }

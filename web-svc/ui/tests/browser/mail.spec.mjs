@@ -21,8 +21,8 @@ const test = base.extend({
     const file = path.join(installation.dir, 'mails');
     const server = spawn(PYTHON, [MAIL_SERVER, port, file], { stdio: ['ignore', 'pipe', 'inherit'] });
     await once(server.stdout, 'data');
-    await use({ url: `smtp://127.0.0.1:${port}`, read: () => readFile(file, 'utf8') });
-    server.kill();
+    await use({ url: `smtp://127.0.0.1:${port}`, read: () => readFile(file, 'utf8'), server });
+    server.kill('SIGKILL');
   },
 });
 
@@ -64,6 +64,26 @@ test('a confirmed address brings back a forgotten password', async ({ installati
     await expect(page.getByText('Your address is confirmed')).toBeVisible();
     const user = { email: ADDRESS, mail_notices: 'daily', language: 'en' };
     await expect.poll(() => session.send('GET', '/session')).toMatchObject({ user });
+  });
+
+  await test.step('an approved request shows a hanging mail, and then a refused and a sent one', async () => {
+    await session.send('PATCH', '/site', { allow_account_requests: true });
+    for (const name of ['unknown', 'mira']) await session.send('POST', '/account-requests', { name, email: `${name}@school.example` });
+    await session.visit('/moderation');
+    await expect(page.getByText(`The account “${ADMIN.name}” already has this address.`)).toBeVisible();
+    mailbox.server.kill('SIGSTOP');
+    await button(page, 'Approve').first().click();
+    await expect(page.getByText('The mail to unknown@school.example has not gone out yet.')).toBeVisible();
+    await session.picture('mail-waiting');
+    mailbox.server.kill('SIGCONT');
+    await button(page, 'Approve').click();
+    await expect(page.getByText('The mail to unknown@school.example has failed.')).toBeVisible();
+    await expect(page.getByText(`The invitation was mailed to ${ADDRESS}.`)).toBeVisible();
+    await expect(page.getByLabel('Send this invitation to unknown@school.example')).toHaveValue(/\/invite\//);
+    await session.picture('mail-refused');
+    await session.visit('/people');
+    await expect(page.getByRole('row', { name: /Invitation · unknown.*has failed/ })).toBeVisible();
+    await session.picture('mail-invitations');
   });
 
   await test.step('another link sets a new password', async () => {

@@ -23,7 +23,7 @@ test('a stranger gets an account and comments, and an administrator removes the 
   installation,
   openSession,
 }) => {
-  const id = await installation.withAccounts(ADMIN, ADA).startWithVideo({ title: 'Mending a toaster' });
+  const id = await installation.withAccounts(ADMIN, { ...ADA, role: 'creator' }).startWithVideo({ title: 'Mending a toaster' });
   const [admin, ada, stranger] = [await openSession({ as: ADMIN }), await openSession({ as: ADA }), await openSession()];
   await admin.send('PATCH', `/videos/${id}`, { visibility: 'public', allow_comments: true });
   await ada.send('POST', `/videos/${id}/comments`, { text: 'An earlier question' });
@@ -64,10 +64,12 @@ test('a stranger gets an account and comments, and an administrator removes the 
     await expect(admin.page.getByText('I repair radios.')).toBeVisible();
     await admin.picture('moderation-request');
     await button(admin.page, 'Approve').click();
+    await expect(admin.page.getByText('No request is waiting.')).toBeVisible();
+    await admin.page.reload();
     const { page } = stranger;
     await page.setViewportSize(WIDTHS.phone);
     await page.goto(await admin.page.getByLabel('Send this invitation to nora@example.org').inputValue());
-    await page.getByLabel('Your name').fill('Nora');
+    await expect(page.getByLabel('Your name')).toHaveValue('Nora');
     await passwordField(page).fill('a long password of nora');
     await page.locator('form [type=submit]').click();
     await page.getByRole('link', { name: 'Mending a toaster' }).first().click();
@@ -93,11 +95,39 @@ test('a stranger gets an account and comments, and an administrator removes the 
     await expect(ada.page.getByText('An administrator will look at it.')).toBeVisible();
   });
 
-  await followNotice(admin, 'One report is waiting');
-  await expect(admin.page.getByText(TEXT)).toBeVisible();
-  await admin.picture('moderation-report');
-  await admin.audit('the list of reports');
-  await button(admin.page, 'Delete the comment and its replies').click();
-  await expect(admin.page.getByText('No report is waiting.')).toBeVisible();
-  expect((await visitor.send('GET', `/videos/${id}/comments`)).items).toEqual([]);
+  await test.step('an edit does not hide the reported words, and a second tab learns that the comment is deleted', async () => {
+    const [comment] = (await visitor.send('GET', `/videos/${id}/comments`)).items;
+    await stranger.send('PATCH', `/videos/${id}/comments/${comment.id}`, { text: 'A fine video' });
+    await followNotice(admin, 'One report is waiting');
+    await expect(admin.page.getByText(TEXT)).toBeVisible();
+    await admin.picture('moderation-report');
+    await admin.audit('the list of reports');
+    const secondTab = await admin.context.newPage();
+    await secondTab.goto(admin.page.url());
+    await expect(secondTab.getByText(TEXT)).toBeVisible();
+    for (const page of [admin.page, secondTab]) {
+      await button(page, 'Delete the comment and its replies').click();
+      await expect(page.getByText('No report is waiting.')).toBeVisible();
+    }
+    await expect(secondTab.getByText('This report was already settled.')).toBeVisible();
+    await secondTab.close();
+    expect((await visitor.send('GET', `/videos/${id}/comments`)).items).toEqual([]);
+  });
+
+  await test.step('a reported video is taken down from the trash, and its owner is told', async () => {
+    await admin.send('PATCH', `/videos/${id}`, { owner: ADA.name });
+    await stranger.send('POST', `/videos/${id}/reports`, { message: 'An advertisement' });
+    await ada.send('DELETE', `/videos/${id}`);
+    await admin.page.reload();
+    await expect(admin.page.getByText('The video is in the trash')).toBeVisible();
+    await admin.picture('moderation-trashed');
+    await button(admin.page, 'Take the video down').click();
+    await expect(admin.page.getByText('No report is waiting.')).toBeVisible();
+    await ada.visit('/');
+    await ada.page.getByRole('button', { name: /^Notices/ }).click();
+    await ada.page.getByText('An administrator has taken down “Mending a toaster”').click();
+    await expect(ada.page.getByText('Only administrators can restore it.')).toBeVisible();
+    await expect(ada.page.getByRole('button', { name: /^Restore/ })).toHaveCount(0);
+    await ada.picture('taken-down');
+  });
 });

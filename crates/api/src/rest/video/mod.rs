@@ -331,6 +331,9 @@ pub struct Video {
     #[serde(default)]
     #[schema(required)]
     pub deleted_at: Option<Timestamp>,
+    /// True if an administrator has deleted it after a report. Only administrators can restore it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_taken_down: bool,
     /// Size of the original file in bytes.
     pub original_bytes: u64,
     /// The position at which the caller stopped watching. Only `GET /api/v1/videos/{id}` and the list of a collection's

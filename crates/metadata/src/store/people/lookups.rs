@@ -44,6 +44,15 @@ impl Store {
         query.fetch_one(&self.readers).await.during("counting people")
     }
 
+    /// The e-mail address and the user name of each account that has one of these addresses, in any case. This reads all people.
+    pub async fn names_with_addresses(&self, addresses: &[&str]) -> Result<Vec<(String, String)>, StoreError> {
+        let query = sqlx::query_as(
+            "SELECT value ->> 'email', value ->> 'name' FROM records
+             WHERE key > 'user/' AND key < 'user0' AND lower(value ->> 'email') IN (SELECT lower(j.value) FROM json_each(?) j)",
+        );
+        query.bind(json_list(addresses)).fetch_all(&self.readers).await.during("looking for people with an address")
+    }
+
     /// The records of some people, sorted by display name.
     pub async fn people_in<T: DeserializeOwned>(&self, set: PeopleSet<'_>) -> Result<Vec<Stored<T>>, StoreError> {
         let mut query = QueryBuilder::<Sqlite>::new(

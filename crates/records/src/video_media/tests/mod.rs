@@ -17,7 +17,7 @@ use self::world::World;
 use super::Event;
 
 const STEPS: usize = 40;
-const KINDS_OF_EVENTS: usize = 42;
+const KINDS_OF_EVENTS: usize = 44;
 
 /// A new kind of event gets the next number here. The test then fails until a step commits it.
 fn kind(event: &Event<'_>) -> usize {
@@ -64,6 +64,8 @@ fn kind(event: &Event<'_>) -> usize {
         Event::Completed(..) => 39,
         Event::DeferredFailed(..) => 40,
         Event::Checked(..) => 41,
+        Event::TakenDown => 42,
+        Event::Reinstated => 43,
     }
 }
 

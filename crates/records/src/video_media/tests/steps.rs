@@ -118,7 +118,7 @@ impl World {
         let (file, shown, mut blobs) = (self.truth.playing, self.file().shown, Vec::new());
         let record = caption(["en", "de"].choose(&mut self.rng).unwrap(), "");
         let part = *parts(shown).collect::<Vec<_>>().choose(&mut self.rng).unwrap();
-        let event = match self.rng.random_range(0..24) {
+        let event = match self.rng.random_range(0..25) {
             _ if self.video.needs_review && !self.truth.is_guessed => Event::Reviewed,
             // A restore cannot move captions out of the time of a live generation.
             0..4 if self.video.plays_broadcast() => return,
@@ -143,8 +143,10 @@ impl World {
             18 => Event::TranscriptionCancelled,
             19..22 => Event::SlidesQueued { is_requested: true },
             22 => Event::SlidesHidden(!self.video.slides_hidden),
+            _ if self.video.is_taken_down => Event::Reinstated,
             _ if self.video.deleted_at.is_some() => Event::Undeleted,
             _ if self.video.awaits_viewers() && self.rng.random() => Event::EncodeTimeChosen(EncodeTime::Always),
+            23 => Event::TakenDown,
             _ => Event::Deleted,
         };
         self.commit(event, blobs);

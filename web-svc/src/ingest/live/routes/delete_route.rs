@@ -15,7 +15,7 @@ use crate::{
     ingest::{Ingest, live::end_and_wait},
     library::{
         access::{Authorized, ManageDeleted, Permit},
-        videos::{lifecycle::deletion, not_found},
+        videos::{lifecycle::deletion, not_found, takedown},
     },
 };
 
@@ -23,6 +23,8 @@ use crate::{
 ///
 /// The video disappears immediately. It can be restored for 30 days; then its files are deleted. With `now=true`, they
 /// are deleted a few seconds later. Only the owner and administrators may do that.
+///
+/// If an administrator deletes the reported video of somebody else, only administrators can restore it.
 #[utoipa::path(
     delete, path = route::VIDEO, tag = "videos", operation_id = "deleteVideo",
     params(
@@ -59,6 +61,7 @@ pub(super) async fn delete(
         return Err(not_found(permit.id()));
     } else {
         deletion::delete(&app, &permit.into_manage().only_if(precondition)).await?;
+        Box::pin(takedown::follow_deletion(&app, &caller, &video.value)).await?;
     }
     Ok(StatusCode::NO_CONTENT)
 }

@@ -33,7 +33,7 @@ use crate::{
             self,
             details::Edit,
             lifecycle::{self, backlog},
-            watch_positions,
+            takedown, watch_positions,
         },
     },
 };
@@ -117,6 +117,7 @@ pub(super) async fn edit(
     post, path = route::RESTORE, tag = "videos", operation_id = "restoreVideo", params(("id" = VideoId, Path, description = "The id of the video."), Precondition),
     responses(
         (status = 200, description = "The restored video.", body = Video),
+        (status = 403, description = "The video was taken down, and you are no administrator."),
         (status = 404, description = "The video does not exist, or was deleted permanently."),
         (status = 409, description = "A form is still uploading the video."),
         (status = 412, description = "The video has a newer version."),
@@ -127,8 +128,8 @@ pub(super) async fn restore(
     Authorized { permit, caller, .. }: Authorized<ManageDeleted>,
     precondition: Precondition,
 ) -> Result<Tagged, ApiError> {
-    tagged(&app, &caller, &lifecycle::apply(&app, &permit.into_manage().only_if(precondition), Event::Undeleted).await?)
-        .await
+    let permit = permit.into_manage().only_if(precondition);
+    tagged(&app, &caller, &lifecycle::apply(&app, &permit, takedown::restoring_event(&caller)).await?).await
 }
 
 /// Order all qualities of a video.

@@ -13,6 +13,8 @@ export type Invitation = Schemas['Invitation'];
 export type InvitationView = Schemas['OpenInvitation'];
 export type NewAccount = Schemas['AcceptedInvitation'];
 
+export const MAIL_CHECK_MS = 2000;
+
 export async function listInvitations(): Promise<Invitation[]> {
   return (await bodyOf(api.GET('/api/v1/invitations'))).items;
 }
@@ -33,6 +35,18 @@ export function getInvitation(token: string): Promise<InvitationView> {
 export async function findFreeName(token: string, name: string): Promise<string> {
   const invitation = await bodyOf(api.GET('/api/v1/invitations/{token}', { params: { path: { token }, query: { name } } }));
   return invitation.free_name ?? name;
+}
+
+/** Returns true if the state of its mail can still change. */
+export function isUnsent({ mail_state }: Invitation): boolean {
+  return mail_state === 'waiting' || mail_state === 'failed';
+}
+
+/** Says what has become of its mail. The text is empty if there is none. */
+export function describeMail({ email: address, mail_state }: Invitation): string {
+  if (!address) return '';
+  if (mail_state === 'waiting') return m.mail_invitation_waiting({ address });
+  return mail_state === 'failed' ? m.mail_invitation_failed({ address }) : m.mail_invitation_sent({ address });
 }
 
 export function isEnded(error: unknown): boolean {

@@ -46,3 +46,7 @@ export async function listReports(): Promise<ContentReport[]> {
 export async function settleReport(id: string): Promise<void> {
   await api.DELETE('/api/v1/reports/{id}', { params: { path: { id } } });
 }
+
+export async function removeReported(id: string): Promise<void> {
+  await api.POST('/api/v1/reports/{id}/removal', { params: { path: { id } } });
+}

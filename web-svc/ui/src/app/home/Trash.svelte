@@ -76,8 +76,11 @@
           <Thumbnail {video} />
           <h2 class="card-title" title={video.title}>{title}</h2>
           <p class="card-meta">{m.home_trash_left({ count: daysLeft(video) })}</p>
+          {#if video.is_taken_down}<p class="muted">{m.moderation_taken_down()}</p>{/if}
           <div class="buttons">
-            <button class="button" type="button" aria-label={m.home_restore_named({ title })} onclick={() => restore(video)}>{m.home_restore()}</button>
+            {#if !video.is_taken_down || session.isAdmin}
+              <button class="button" type="button" aria-label={m.home_restore_named({ title })} onclick={() => restore(video)}>{m.home_restore()}</button>
+            {/if}
             {#if video.can_own}
               <button
                 class="icon-button"

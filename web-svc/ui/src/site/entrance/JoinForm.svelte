@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { untrack } from 'svelte';
   import { userNameFor } from '../../components/fields/free-name';
   import PasswordField from '../../components/fields/PasswordField.svelte';
   import UserNameField from '../../components/fields/UserNameField.svelte';
@@ -22,10 +23,11 @@
   const { token, invitation }: Props = $props();
 
   const attempt = new Attempt();
-  let displayName = $state('');
-  let name = $state('');
+  const requestedName = untrack(() => invitation.requested_name ?? '');
+  let suggested = userNameFor(requestedName);
+  let displayName = $state(requestedName);
+  let name = $state(suggested);
   let password = $state('');
-  let suggested = '';
 
   const title = $derived(invitation.invited_by ? m.account_invited_by({ name: invitation.invited_by }) : m.account_invited());
   const hint = $derived.by(() => {

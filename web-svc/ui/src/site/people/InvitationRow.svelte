@@ -1,7 +1,7 @@
 <script lang="ts">
   import { Copy, EllipsisVertical, Mail, QrCode, X } from 'lucide';
   import { roleName } from '../../api/accounts/accounts';
-  import type { Invitation } from '../../api/accounts/invitations';
+  import { describeMail, type Invitation } from '../../api/accounts/invitations';
   import Icon from '../../components/Icon.svelte';
   import Menu, { type MenuEntry } from '../../components/menu/Menu.svelte';
   import { copyText } from '../../utilities/clipboard';
@@ -33,7 +33,8 @@
     <div class="who">
       <span class="avatar"><Icon icon={Mail} small /></span>
       <div>
-        <strong>{m.people_invitation()}</strong>
+        <strong>{[m.people_invitation(), invitation.requester?.name].filter(Boolean).join(' · ')}</strong>
+        <p class="muted">{describeMail(invitation) || invitation.requester?.email}</p>
         <span class="muted phone">{[roleName(invitation.role), ...invitation.groups].join(' · ')}</span>
         <span class="muted">
           {#if invitation.uses_max > 1}
@@ -58,6 +59,7 @@
     display: flex;
     align-items: center;
     gap: var(--space-3);
+    overflow-wrap: anywhere;
   }
 
   .avatar {

@@ -20,6 +20,7 @@ export const EVENTS: Record<string, (() => string) | undefined> = {
   'public-comments-off': m.comments_activity_public_off,
   'comment-deleted': m.comments_activity_deleted,
   'data-exported': m.people_activity_data_exported,
+  'video-taken-down': m.people_activity_video_taken_down,
   'videos-trashed': m.people_activity_videos_trashed,
   'links-handed-over': m.people_activity_links_handed_over,
   'owner-changed': m.people_activity_owner_changed,

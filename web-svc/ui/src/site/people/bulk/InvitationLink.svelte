@@ -1,8 +1,9 @@
 <script lang="ts">
-  import type { Invitation } from '../../../api/accounts/invitations';
+  import { describeMail, isUnsent, listInvitations, MAIL_CHECK_MS, type Invitation } from '../../../api/accounts/invitations';
   import CopyField from '../../../components/fields/CopyField.svelte';
   import QrCode from '../../../components/QrCode.svelte';
   import { formatDate } from '../../../utilities/format';
+  import { repeat } from '../../../utilities/repeat';
   import { m } from '../../../paraglide/messages';
 
   interface Props {
@@ -13,11 +14,19 @@
 
   const date = $derived(formatDate(invitation.expires_at));
   const count = $derived(invitation.uses_max - invitation.uses);
+  let latest = $derived(invitation);
+  const awaitsMail = $derived(isUnsent(latest));
+
+  $effect(() => (awaitsMail ? repeat(() => MAIL_CHECK_MS, checkMail) : undefined));
+
+  async function checkMail(): Promise<void> {
+    latest = (await listInvitations()).find(({ id }) => id === invitation.id) ?? latest;
+  }
 </script>
 
 <p role="status">
   {#if isCopied}<strong>{m.people_invitation_copied()}.</strong>{/if}
-  {#if invitation.email}{m.mail_invitation_sent({ address: invitation.email })}{/if}
+  {describeMail(latest)}
   {count > 1 ? m.people_invited_many({ count, date }) : m.people_invited({ date })}
 </p>
 <QrCode text={invitation.url} --qr-code-width="min(22rem, 40dvh)" />

@@ -1,13 +1,14 @@
 <!-- The requests of visitors for an account. An approved one becomes an invitation. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import { describeMail, isUnsent, listInvitations, MAIL_CHECK_MS, type Invitation } from '../../../api/accounts/invitations';
   import { Attempt } from '../../../api/attempt.svelte';
   import { approveRequest, declineRequest, listAccountRequests, type AccountRequest } from '../../../api/site/taking-part';
   import { site } from '../../../components/branding/site.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import CopyField from '../../../components/fields/CopyField.svelte';
   import { formatAgo } from '../../../utilities/format';
-  import { toaster } from '../../../utilities/toast.svelte';
+  import { repeat } from '../../../utilities/repeat';
   import { m } from '../../../paraglide/messages';
 
   /** So many requests may be a flood. */
@@ -15,24 +16,20 @@
 
   const attempt = new Attempt();
   let requests: AccountRequest[] | undefined = $state.raw();
-  /** The invitations that the administrator has to send, because the site sends no mail. */
-  let unsent: { email: string; url: string }[] = $state.raw([]);
+  let invitations: Invitation[] = $state.raw([]);
+  const approved = $derived(invitations.filter(({ requester }) => requester));
+  const awaitsMail = $derived(approved.some(isUnsent));
 
   onMount(() => attempt.load(load));
+  $effect(() => (awaitsMail ? repeat(() => MAIL_CHECK_MS, load) : undefined));
 
   async function load(): Promise<void> {
-    requests = await listAccountRequests();
-  }
-
-  async function approve({ id, email }: AccountRequest): Promise<void> {
-    const invitation = await approveRequest(id);
-    if (invitation.email) toaster.show(m.moderation_invited({ email }));
-    else unsent = [...unsent, { email, url: invitation.url }];
+    [requests, invitations] = await Promise.all([listAccountRequests(), listInvitations()]);
   }
 
   /** Another administrator may have been quicker, so the list also loads after an error. */
-  function answer(request: () => Promise<void>): void {
-    void attempt.run(() => request().finally(load));
+  function answer(request: () => Promise<unknown>): void {
+    void attempt.run(async () => void (await request().finally(load)));
   }
 
   /** Declines only the requests that are shown. */
@@ -51,18 +48,13 @@
   {#if attempt.error}<Notice error={attempt.error} />{/if}
   {#if requests}<p class="muted">{requests.length > 0 ? m.moderation_requests_hint() : m.moderation_no_requests()}</p>{/if}
   <ul>
-    {#each unsent as { email, url } (url)}
-      <li class="panel">
-        <CopyField label={m.moderation_send_link({ email })} value={url} />
-        <div><a class="button" href={mailTo(email, url)}>{m.moderation_write_mail()}</a></div>
-      </li>
-    {/each}
     {#each requests ?? [] as request (request.id)}
       <li class="panel">
         <p><strong dir="auto">{request.name}</strong> <span class="muted">{request.email} · {formatAgo(request.created_at)}</span></p>
         {#if request.message}<blockquote dir="auto">{request.message}</blockquote>{/if}
+        {#if request.existing_account}<p class="notice warning">{m.moderation_has_account({ name: request.existing_account })}</p>{/if}
         <div class="chips">
-          <button class="button primary" type="button" disabled={attempt.busy} onclick={() => answer(() => approve(request))}>
+          <button class="button primary" type="button" disabled={attempt.busy} onclick={() => answer(() => approveRequest(request.id))}>
             {m.moderation_approve()}
           </button>
           <button class="button" type="button" disabled={attempt.busy} onclick={() => answer(() => declineRequest(request.id))}>
@@ -80,4 +72,20 @@
       </button>
     </div>
   {/if}
+  {#if approved.length > 0}<h3>{m.moderation_approved()}</h3>{/if}
+  <ul>
+    {#each approved as invitation (invitation.id)}
+      {const email = $derived(invitation.requester?.email ?? '')}
+      <li class="panel">
+        <strong dir="auto">{invitation.requester?.name}</strong>
+        {#if invitation.email}
+          <p class={{ 'notice danger': invitation.mail_state === 'failed' }} role="status">{describeMail(invitation)}</p>
+        {/if}
+        {#if invitation.mail_state !== 'sent'}
+          <CopyField label={m.moderation_send_link({ email })} value={invitation.url} />
+          <div><a class="button" href={mailTo(email, invitation.url)}>{m.moderation_write_mail()}</a></div>
+        {/if}
+      </li>
+    {/each}
+  </ul>
 </section>

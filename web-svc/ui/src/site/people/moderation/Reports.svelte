@@ -2,9 +2,9 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { deleteVideo, restoreVideo } from '../../../api/client';
-  import { deleteComment } from '../../../api/library/comments';
-  import { listReports, settleReport, type ContentReport } from '../../../api/site/taking-part';
+  import { restoreVideo } from '../../../api/client';
+  import { isGone } from '../../../api/problem';
+  import { listReports, removeReported, settleReport, type ContentReport } from '../../../api/site/taking-part';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { formatAgo } from '../../../utilities/format';
   import { watchPath } from '../../../utilities/routing/route';
@@ -20,25 +20,24 @@
     reports = await listReports();
   }
 
-  async function settle({ id }: ContentReport): Promise<void> {
-    try {
-      await settleReport(id);
-    } finally {
-      // Another administrator may have been quicker.
+  async function decide(decision: () => Promise<void>): Promise<void> {
+    await attempt.run(async () => {
+      try {
+        await decision();
+      } catch (error) {
+        if (!isGone(error)) throw error;
+        toaster.show(m.moderation_settled());
+      }
       await load();
-    }
+    });
   }
 
-  async function remove(report: ContentReport): Promise<void> {
-    const { video_id, video_title, comment_id } = report;
-    if (comment_id) {
-      await deleteComment(video_id, comment_id);
-      toaster.show(m.comments_told_deleted());
-    } else {
-      await deleteVideo(video_id);
-      toaster.show(m.home_deleted({ title: video_title ?? '' }), async () => void (await restoreVideo(video_id)));
-    }
-    await settle(report);
+  async function remove({ id, video_id, comment_id, is_in_trash }: ContentReport): Promise<void> {
+    await removeReported(id);
+    if (comment_id) toaster.show(m.comments_told_deleted());
+    // An undo must not publish a video that its owner had deleted.
+    else if (is_in_trash) toaster.show(m.moderation_taken_down());
+    else toaster.show(m.moderation_taken_down(), async () => void (await restoreVideo(video_id)));
   }
 </script>
 
@@ -48,30 +47,28 @@
   {#if reports?.length === 0}<p class="muted">{m.moderation_no_reports()}</p>{/if}
   <ul>
     {#each reports ?? [] as report (report.id)}
-      {const { video_id, video_title, comment_id, comment_text, comment_author, reporter, message } = $derived(report)}
-      {const isGone = $derived(video_title === null || (comment_id !== null && comment_text === null))}
+      {const { video_id, video_title, comment_id, comment_text, comment_author, reported_text, reporter, message } = $derived(report)}
+      {const title = $derived(video_title || m.shell_untitled())}
       <li class="panel">
-        {#if isGone}
-          <p>{m.moderation_gone()}</p>
-        {:else if comment_id}
-          <a href="{watchPath(video_id)}?comment={comment_id}">
-            {m.moderation_comment_on({ name: comment_author ?? '', title: video_title ?? '' })}
-          </a>
-          <blockquote dir="auto">{comment_text}</blockquote>
-        {:else}
-          <a href={watchPath(video_id)}>{video_title || m.shell_untitled()}</a>
+        <a href={report.is_in_trash ? '/trash' : watchPath(video_id) + (comment_id ? `?comment=${comment_id}` : '')}>
+          {comment_id ? m.moderation_comment_on({ name: comment_author ?? '', title }) : title}
+        </a>
+        {#if comment_text}<blockquote dir="auto">{comment_text}</blockquote>{/if}
+        {#if reported_text}
+          <strong>{m.moderation_edited()}</strong>
+          <blockquote dir="auto">{reported_text}</blockquote>
         {/if}
+        {#if report.has_new_version}<strong>{m.moderation_new_version()}</strong>{/if}
+        {#if report.is_in_trash}<p>{m.moderation_in_trash()}</p>{/if}
         <p class="muted">{m.moderation_reported_by({ name: reporter ?? '', ago: formatAgo(report.created_at) })}</p>
         {#if message}<p dir="auto">{message}</p>{/if}
         <div class="chips">
-          <button class="button" type="button" disabled={attempt.busy} onclick={() => void attempt.run(() => settle(report))}>
-            {isGone ? m.shell_done() : m.moderation_keep()}
+          <button class="button" type="button" disabled={attempt.busy} onclick={() => void decide(() => settleReport(report.id))}>
+            {m.moderation_keep()}
           </button>
-          {#if !isGone}
-            <button class="button danger" type="button" disabled={attempt.busy} onclick={() => void attempt.run(() => remove(report))}>
-              {comment_id ? m.moderation_delete_comment() : m.moderation_delete_video()}
-            </button>
-          {/if}
+          <button class="button danger" type="button" disabled={attempt.busy} onclick={() => void decide(() => remove(report))}>
+            {comment_id ? m.moderation_delete_comment() : m.moderation_take_down()}
+          </button>
         </div>
       </li>
     {/each}
