@@ -101,7 +101,6 @@ test('a visitor finds a channel, follows it, and sees its videos first', async (
 
   await link(page, 'Follow').click();
   await fillSignIn(page, ADA);
-  await button(page, 'Follow').click();
   await expect(button(page, 'Following')).toBeVisible();
   await visitor.visit('/');
   await expect(page.locator('main h2').first()).toHaveText('New from those you follow');

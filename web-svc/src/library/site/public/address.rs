@@ -89,5 +89,7 @@ impl<'a> Address<'a> {
 
 /// The handle in a part of a path such as `@anna`. Some programs encode the `@`.
 pub(crate) fn handle_in(part: &str) -> Option<&str> {
-    part.strip_prefix('@').or_else(|| part.strip_prefix("%40"))
+    let handle = part.strip_prefix('@').or_else(|| part.strip_prefix("%40"))?;
+    // An address at the end of a sentence is often copied with the full stop.
+    Some(handle.strip_suffix('.').unwrap_or(handle))
 }

@@ -45,7 +45,7 @@
       {#if isOwn && session.user && session.mayUpload}
         <button class="button" type="button" onclick={() => (isEditing = true)}><Icon icon={Pencil} />{m.channels_edit()}</button>
       {/if}
-      <ChannelButtons {channel} />
+      <ChannelButtons {channel} isOwn={isOwn && session.hasAccount} />
       {#if channel.owner_id}
         <Menu
           label={m.watch_more()}

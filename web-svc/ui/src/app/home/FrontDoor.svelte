@@ -43,6 +43,8 @@
       </ul>
     {/if}
   </section>
+{:else if allow_channels}
+  <p class="section"><a class="button" href="/channels">{m.channels_title()}</a></p>
 {/if}
 <Upcoming streams={front?.upcoming ?? []} />
 {#if videos.length + collections.length > 0}

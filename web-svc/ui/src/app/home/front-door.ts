@@ -31,7 +31,7 @@ export async function loadFrontDoor(isSignedIn: boolean): Promise<FrontDoor | nu
   ]);
   const mostWatched = byViews.filter((video) => video.views);
   const rows = [followed, mostWatched, front?.featured_videos, front?.featured_collections, front?.upcoming];
-  if (!site.current.description && !rows.some((items) => items?.length)) return null;
+  if (!site.current.description && !site.current.allow_channels && !rows.some((items) => items?.length)) return null;
   const code = await import('./FrontDoor.svelte').catch(() => null);
   return code && { lists: { front, followed, mostWatched }, Rows: code.default };
 }

@@ -141,7 +141,7 @@
     </div>
   {/if}
   <Clamp lines={3}><h1>{video.title || m.shell_untitled()}</h1></Clamp>
-  {#if channel}<div class="channel"><ChannelLine {channel} /></div>{/if}
+  {#if channel}<div class="channel"><ChannelLine {channel} isOwn={video.is_own === true} /></div>{/if}
   <div class="about">
     <div class="facts">
       {#if authorOf(video) && !session.open && !channel}<strong>{authorOf(video)}</strong>{/if}

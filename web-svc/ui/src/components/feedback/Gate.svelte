@@ -1,6 +1,7 @@
 <script lang="ts">
   import { Lock, ShieldCheck, WifiOff } from 'lucide';
   import type { Snippet } from 'svelte';
+  import { site } from '../branding/site.svelte';
   import EmptyState from './EmptyState.svelte';
   import { navigation } from '../../utilities/routing/navigation.svelte';
   import { loginPath } from '../../utilities/routing/route';
@@ -25,7 +26,7 @@
   {@render children()}
 {:else if session.signedOut}
   <EmptyState title={m.shell_sign_in_first()} icon={Lock}>
-    <p>{m.shell_sign_in_first_hint()}</p>
+    {#if !site.current.allow_account_requests}<p>{m.shell_sign_in_first_hint()}</p>{/if}
     <a class="button primary" href={loginPath(navigation.path)}>{m.shell_sign_in()}</a>
   </EmptyState>
 {:else if session.user}

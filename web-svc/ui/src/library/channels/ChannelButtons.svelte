@@ -8,9 +8,9 @@
   import FollowButton from './FollowButton.svelte';
   import { follows } from './follows.svelte';
 
-  const { channel }: { channel: ChannelName } = $props();
+  const { channel, isOwn }: { channel: ChannelName; isOwn?: boolean } = $props();
   const { handle, name } = $derived(channel);
 </script>
 
-<FollowButton {name} isFollowed={follows.has(handle)} onChange={(isFollowed) => follows.set(handle, isFollowed)} />
+{#if !isOwn}<FollowButton {name} isFollowed={follows.has(handle)} onChange={(isFollowed) => follows.set(handle, isFollowed)} />{/if}
 <a class="button quiet" href="{channelPath(handle)}/feed.xml" type="application/rss+xml"><Icon icon={Rss} />{m.channels_feed()}</a>

@@ -5,12 +5,12 @@
   import { channelPath } from '../../utilities/routing/route';
   import ChannelButtons from './ChannelButtons.svelte';
 
-  const { channel }: { channel: ChannelName } = $props();
+  const { channel, isOwn }: { channel: ChannelName; isOwn?: boolean } = $props();
 </script>
 
 <div class="line">
   <a class="name" href={channelPath(channel.handle)}><Avatar name={channel.name} picture={channel.picture} /><span>{channel.name}</span></a>
-  <ChannelButtons {channel} />
+  <ChannelButtons {channel} {isOwn} />
 </div>
 
 <style>

@@ -134,7 +134,7 @@ export function parseRoute(pathname: string, search: string, hash = ''): Route {
   const help = /^\/help(?:\/(.+))?$/.exec(path);
   if (help) return { page: 'help', name: help[1], anchor: hash.slice(1) || undefined };
   if (path.startsWith('/old/')) return { page: 'old-address' };
-  const handle = /^\/(?:@|%40)([\w-]+)$/.exec(path)?.[1];
+  const handle = /^\/(?:@|%40)([\w-]+)\.?$/.exec(path)?.[1];
   if (handle) return { page: 'channel', handle, sort: oneOf(SORTS, query.get('sort')) };
   switch (path) {
     case '/':
