@@ -170,5 +170,8 @@ async fn invitation_tells_if_its_mail_has_gone_out() {
     invite(&admin, "unknown").await;
     until_outbox_is_empty(&web).await;
     let listed = admin.json("/api/v1/invitations").await["items"].take();
-    assert_eq!([&listed[0]["mail_state"], &listed[1]["mail_state"]], ["sent", "failed"]);
+    for (name, state) in [("nora", "sent"), ("unknown", "failed")] {
+        let invitation = listed.as_array().unwrap().iter().find(|invitation| invitation["email"] == address(name));
+        assert_eq!(invitation.unwrap()["mail_state"], state, "{name}");
+    }
 }
