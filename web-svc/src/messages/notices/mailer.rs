@@ -144,14 +144,14 @@ impl Round {
     /// A reminder has a mail of its own.
     fn kinds(self) -> Vec<NoticeKind> {
         use NoticeKind::{
-            AccountRequest, Assignment, AssignmentDue, Broadcast, Deletion, Due, Failed, Feedback, HandIn, NewVideo,
+            AccountRequest, Assignment, AssignmentDue, Broadcast, Deletion, Due, Failed, Feedback, HandIn, Lost, NewVideo,
             Question, Reply, Report, Shared, Takedown, Warning,
         };
         match self {
             Self::Urgent => {
                 vec![Broadcast, Question, Reply, Feedback, Due, Assignment, AssignmentDue, Deletion, Takedown, Warning]
             }
-            Self::Videos => vec![NewVideo, Shared, HandIn, Failed, Report, AccountRequest],
+            Self::Videos => vec![NewVideo, Shared, HandIn, Failed, Lost, Report, AccountRequest],
             Self::Daily => [Self::Urgent.kinds(), Self::Videos.kinds()].concat(),
         }
     }
