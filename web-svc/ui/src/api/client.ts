@@ -99,7 +99,9 @@ export function deleteVideo(id: string): Promise<void> {
 
 /** Takes a video out of the trash. */
 export async function restoreVideo(id: string): Promise<void> {
-  await alterVideo(id, (headers) => sendForVideo(videoUrl(id, 'restore'), { method: 'POST', headers }));
+  // The page may know it only from before its deletion.
+  const tag = knownVideos.get(id)?.deleted_at ? undefined : '*';
+  await alterVideo(id, (headers) => sendForVideo(videoUrl(id, 'restore'), { method: 'POST', headers }), tag);
 }
 
 export async function retryVideo(id: string): Promise<void> {
