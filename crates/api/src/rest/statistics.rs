@@ -231,7 +231,7 @@ pub struct Attendee {
     pub display_name: String,
     /// The last day on which the person watched, in UTC.
     pub last_date: Date,
-    /// The number of videos of which the person has played at least 90 per cent.
+    /// The number of assigned videos of which the person has played at least 90 per cent.
     pub finished: usize,
     /// The time at which the person had finished all videos that the audience can play now. Absent if they have not, or if
     /// an older version has recorded it.

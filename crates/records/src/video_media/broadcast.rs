@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use triton_api::{
     BlobKey, Generation, Refusal, StreamId, UnknownFields, VideoId,
     rest::{editing::TimeRange, video::VideoState},
+    timeline::Timeline,
 };
 use triton_media_plan::{INIT_FILE, LiveFormat};
 
@@ -49,6 +50,9 @@ pub struct BroadcastRecord {
     /// The parts of the live generation that the original has; empty without gaps. `None` until the gaps are measured.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recorded_parts: Option<Vec<TimeRange>>,
+    /// The length of these parts. Unlike that of the original, it outlasts a new file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub aired_ms: Option<u64>,
     /// True while runs store a segment of captions with each segment. `None` if they never have.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub live_captions: Option<bool>,
@@ -183,6 +187,22 @@ impl BroadcastRecord {
         media.chain(captions.map(move |(run, at)| captions_of_run(id, run, at)))
     }
 
+    fn measure(&mut self, gaps: &[TimeRange]) {
+        let parts = recorded_parts(gaps);
+        let live_ms = self.format.as_ref().map(|format| format.duration_ms(self.reached().segments));
+        self.aired_ms = live_ms.map(|live_ms| Timeline(&parts).to_cut(live_ms));
+        self.recorded_parts = Some(parts);
+    }
+
+    /// The length of the ended live generation. Once it is measured, it leaves out the wait for a sender that never returned.
+    fn ended_duration_ms(&self) -> Option<u64> {
+        let format = self.format.as_ref().filter(|_| self.is_over())?;
+        let Some((parts, aired_ms)) = self.recorded_parts.as_deref().zip(self.aired_ms) else {
+            return Some(format.duration_ms(self.reached().segments));
+        };
+        Some(Timeline(parts).original_ranges(0..aired_ms).last().map_or(0, |last| last.end))
+    }
+
     fn run_of_segment(&self, number: u32) -> usize {
         self.runs.partition_point(|start| start.segments < number.max(1))
     }
@@ -211,6 +231,7 @@ impl BroadcastRecord {
             end: None,
             is_joined: false,
             recorded_parts: None,
+            aired_ms: None,
             live_captions: None,
             low_latency: false,
             rest: UnknownFields::new(),
@@ -246,6 +267,21 @@ impl Media {
     pub fn plays_broadcast(&self) -> bool {
         let is_live = |published: &Published| published.generation == BroadcastRecord::GENERATION;
         self.shown_broadcast().is_some() && self.published.as_ref().is_some_and(is_live)
+    }
+
+    /// Returns true if a request names the live generation, or names none while that plays.
+    pub fn is_live_generation(&self, generation: Option<Generation>) -> bool {
+        let playing = self.published.as_ref().map(|published| published.generation);
+        if generation.is_none() || generation == playing {
+            return self.plays_broadcast();
+        }
+        generation == Some(BroadcastRecord::GENERATION) && self.broadcast.is_some()
+    }
+
+    /// The length of an ended broadcast, without the times in which it had no signal. `None` until that is known.
+    pub fn aired_ms(&self) -> Option<u64> {
+        let measured_ms = self.broadcast.as_ref().and_then(|broadcast| broadcast.aired_ms);
+        measured_ms.or_else(|| self.uncut().ok().map(|uncut| uncut.duration_ms))
     }
 
     pub(super) fn after_broadcast_event(&mut self, event: BroadcastEvent, now: Timestamp) -> Result<(), Refusal> {
@@ -296,7 +332,7 @@ impl Media {
                 }
             }
             BroadcastEvent::Ended(reason) => broadcast.end = broadcast.end.or(Some((reason, now))),
-            BroadcastEvent::Measured(gaps) => broadcast.recorded_parts = Some(recorded_parts(&gaps)),
+            BroadcastEvent::Measured(gaps) => broadcast.measure(&gaps),
             BroadcastEvent::Joined { len_bytes, file_name } => {
                 require(broadcast.is_over() && !broadcast.is_joined, LATE)?;
                 (broadcast.is_joined, self.original.len_bytes, self.original.file_name) = (true, len_bytes, file_name);
@@ -313,9 +349,9 @@ impl Media {
     /// Lets the live generation follow the rest of the record. It has no cuts, so it must go when something is removed.
     pub(super) fn settle_broadcast(&mut self) {
         let Some(broadcast) = &self.broadcast else { return };
-        let is_over = broadcast.is_over() && self.plays_broadcast();
-        if let Some((published, format)) = self.published.as_mut().zip(broadcast.format.as_ref()).filter(|_| is_over) {
-            published.duration_ms = format.duration_ms(broadcast.reached().segments);
+        let duration_ms = broadcast.ended_duration_ms().filter(|_| self.plays_broadcast());
+        if let Some((published, duration_ms)) = self.published.as_mut().zip(duration_ms) {
+            published.duration_ms = duration_ms;
         }
         let is_outdated = self.timeline().is_cut() || self.original.upload.is_some() || self.needs_review;
         if self.arriving().is_none() && (is_outdated || self.shown_broadcast().is_none()) {

@@ -18,6 +18,8 @@ pub(crate) enum Outcome {
     Failed,
     /// The receiver has failed before it heard of the message. So the message keeps its place in the queue.
     NotTried,
+    /// Its content is not known yet. It is tried again in a minute, and that is no failure.
+    Postponed,
 }
 
 impl From<Outcome> for Attempt {

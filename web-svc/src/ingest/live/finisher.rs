@@ -100,17 +100,16 @@ async fn finish(app: &Ingest, video: &VideoRecord, broadcast: &BroadcastRecord) 
         }
         return deletion::delete_permanently(app, &Permit::of_janitor(video.id), |_| Ok(())).await;
     }
+    // Joining can take minutes, and attendance waits for the length.
+    if broadcast.recorded_parts.is_none()
+        && let Err(error) = measure(app, video.id, broadcast).await
+    {
+        // A lost live segment must not cost the recording.
+        tracing::warn!(video.id = %video.id, ?error, "cannot find the gaps of a broadcast; its chapters keep their times");
+    }
     let (len_bytes, extension) = join(app, video.id, broadcast).await?;
     let file_name = format!("broadcast-{}.{extension}", broadcast.started_at.strftime("%Y-%m-%d"));
-    // A lost live segment must not cost the recording.
-    let gaps = find_gaps(app, video.id, broadcast).await.inspect_err(|error| {
-        tracing::warn!(video.id = %video.id, ?error, "cannot find the gaps of a broadcast; its chapters keep their times");
-    });
-    let gaps = gaps.ok();
     edit(app, video.id, async |Stored { mut value, .. }| {
-        if let Some(gaps) = gaps.clone() {
-            value.apply(Event::Broadcast(BroadcastEvent::Measured(gaps)), app.now())?;
-        }
         value.apply(Event::Broadcast(BroadcastEvent::Joined { len_bytes, file_name: file_name.clone() }), app.now())?;
         if value.transcription.is_none() {
             transcription::queue_for_upload(app, &mut value, true)?;
@@ -119,6 +118,11 @@ async fn finish(app: &Ingest, video: &VideoRecord, broadcast: &BroadcastRecord) 
     })
     .await
     .map(drop)
+}
+
+async fn measure(app: &Ingest, id: VideoId, broadcast: &BroadcastRecord) -> Result<(), ApiError> {
+    let gaps = find_gaps(app, id, broadcast).await?;
+    commit(app, id, BroadcastEvent::Measured(gaps)).await.map(drop)
 }
 
 /// The times of the fillers. Each segment counts those before it, so a bisection needs only a few reads for each gap.

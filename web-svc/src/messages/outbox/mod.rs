@@ -31,6 +31,7 @@ pub(crate) const WAITING_MAX: u32 = triton_accounts::mail::WAITING_MAILS_MAX;
 /// The pause after a message's first failure. Each further one is three times as long.
 const FIRST_PAUSE: Duration = Duration::from_secs(5);
 const PAUSE_MAX: Duration = Duration::from_secs(2 * 60 * 60);
+const POSTPONED_FOR: SignedDuration = SignedDuration::from_secs(60);
 /// The pause of a whole queue after a failure. It limits the commits that a dead receiver causes.
 const QUEUE_PAUSE: Duration = Duration::from_secs(2);
 /// The longest time until a message whose time has come is noticed.
@@ -87,7 +88,7 @@ async fn serve(app: Messages, receiver: String) {
     while !app.shutdown.is_cancelled() {
         match Box::pin(deliver_next(&app, &receiver)).await {
             Ok(None) => return,
-            Ok(Some(Outcome::Delivered | Outcome::Dropped)) => continue,
+            Ok(Some(Outcome::Delivered | Outcome::Dropped | Outcome::Postponed)) => continue,
             Ok(Some(Outcome::Failed | Outcome::NotTried)) => {}
             Err(error) => tracing::warn!(receiver, ?error, "cannot work on the outbox; trying again"),
         }
@@ -117,8 +118,12 @@ async fn deliver_next(app: &Messages, receiver: &str) -> Result<Option<Outcome>,
         tracing::warn!(receiver, message.id, ?error, "cannot prepare a message");
         Outcome::Failed.into()
     });
-    message.not_before = app.now() + SignedDuration::try_from(pause_after(message.attempts)).unwrap_or_default();
-    message.attempts += 1;
+    if outcome == Outcome::Postponed {
+        message.not_before = app.now() + POSTPONED_FOR;
+    } else {
+        message.not_before = app.now() + SignedDuration::try_from(pause_after(message.attempts)).unwrap_or_default();
+        message.attempts += 1;
+    }
     if outcome == Outcome::Failed && message.not_before >= message.expires_at {
         tracing::warn!(receiver, message.id, "a message could not be delivered in time, and is dropped");
         outcome = Outcome::Dropped;
@@ -126,7 +131,7 @@ async fn deliver_next(app: &Messages, receiver: &str) -> Result<Option<Outcome>,
     count(receiver, outcome);
     let change = match outcome {
         Outcome::NotTried => change,
-        Outcome::Failed => change.put(message.key(), Expect::At(revision), &message)?,
+        Outcome::Failed | Outcome::Postponed => change.put(message.key(), Expect::At(revision), &message)?,
         Outcome::Delivered | Outcome::Dropped => change.delete(message.key(), Expect::At(revision)),
     };
     commit_outcome(app, change).await.map(|()| Some(outcome))
@@ -158,6 +163,7 @@ fn count(receiver: &str, outcome: Outcome) {
         Outcome::Delivered => "delivered",
         Outcome::Dropped => "dropped",
         Outcome::Failed | Outcome::NotTried => "failed",
+        Outcome::Postponed => return,
     };
     metrics::counter!("triton_deliveries_total", "kind" => kind, "outcome" => outcome).increment(1);
 }

@@ -130,6 +130,7 @@ impl<'a> Watching<'a> {
         }
         for grade in &mut self.grades {
             grade.add_pending(self.app, self.person.id);
+            grade.settle(&self.app.store).await?;
         }
         let is_other = |grade: &GradeRecord| Some(grade.key(self.person.id)) != self.own;
         if let Some(grade) = self.grades.iter().min_by_key(|grade| (is_other(grade), grade.percent())) {

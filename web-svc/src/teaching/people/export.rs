@@ -5,6 +5,7 @@
 use std::{collections::BTreeMap, str::FromStr, sync::Arc};
 
 use jiff::Timestamp;
+use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use triton_accounts::{Action, Identity, Person, may_collection, records::UserRecord};
 use triton_api::{
@@ -22,7 +23,10 @@ use crate::{
         channels,
         videos::watch_positions,
     },
-    teaching::{Teaching, comments, statistics::attendance},
+    teaching::{
+        Teaching, comments,
+        statistics::{attendance, grades::GradeRecord, watched},
+    },
 };
 
 /// The number of records that are in memory at once.
@@ -77,6 +81,7 @@ impl Export<'_> {
             let mut records = self.app.store.records_naming(kind, self.id, after.as_ref(), RECORDS_PER_READ).await?;
             for (key, record) in &mut records {
                 complete_hand_in(record);
+                self.count_broadcasts(kind, record).await?;
                 for extract in extracts {
                     let mut found = items(extract, key, record, &person);
                     if extract.is_foreign_thread && !found.is_empty() {
@@ -90,6 +95,21 @@ impl Export<'_> {
             let Some((last, _)) = records.into_iter().next_back() else { return Ok(()) };
             after = Some(last);
         }
+    }
+
+    /// Adds the broadcasts that have ended to the shares in a record.
+    async fn count_broadcasts(&self, kind: RecordKind, record: &mut Value) -> Result<(), StoreError> {
+        if kind == RecordKind::Attendance
+            && let Ok(stored) = Deserialize::deserialize(&*record)
+        {
+            *record = json!(attendance::settled(&self.app.store, stored).await?);
+        } else if kind == RecordKind::Grade
+            && let Ok(mut grade) = GradeRecord::deserialize(&*record)
+        {
+            grade.settle(&self.app.store).await?;
+            *record = json!(grade);
+        }
+        Ok(())
     }
 
     /// The comments of others in the thread that this record begins.
@@ -223,7 +243,7 @@ fn subject(key: &RecordKey) -> Option<(String, Value)> {
 fn readable(kind: RecordKind, path: &str, value: &Value) -> (String, Value) {
     match (kind, path, value) {
         (RecordKind::Attendance, "parts", Value::Object(videos)) => {
-            let percent = |parts: &Value| json!(parts.as_u64().map(attendance::percent));
+            let percent = |parts: &Value| json!(parts.as_u64().map(watched::percent));
             let percents: Item = videos.iter().map(|(video, parts)| (video.clone(), percent(parts))).collect();
             ("percent_watched".to_owned(), percents.into())
         }

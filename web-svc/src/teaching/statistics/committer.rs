@@ -18,7 +18,13 @@ use triton_metadata::{
 };
 use triton_records::{Deflated, LikeRecord, OutboxRecord, RecordKey};
 
-use super::{Counters, attendance::AttendanceRecord, grades::GradeRecord, pending::Addition, today};
+use super::{
+    Counters,
+    attendance::{AttendanceRecord, settled},
+    grades::GradeRecord,
+    pending::Addition,
+    today,
+};
 use crate::teaching::{Teaching, lti::scores};
 
 /// The shortest pause between two rounds.
@@ -200,10 +206,11 @@ async fn with_attendance(
     let user = store.get::<serde::de::IgnoredAny>(&RecordKey::user(person)).await?;
     let (Some(home), Some(user)) = (home, user) else { return Ok(None) };
     let expect = Expect::unchanged(stored.as_ref());
+    let added = settled(store, added.clone()).await?;
     let (mut record, mut owners) = (added.clone(), Vec::new());
     if let Some(before) = stored.map(|stored| stored.value).filter(|before| before.belongs_to(&home.value)) {
-        record.clone_from(&before);
-        record.add(added, store.now());
+        record = settled(store, before.clone()).await?;
+        record.add(&added, store.now());
         if record == before {
             return Ok(None);
         }
@@ -221,6 +228,7 @@ async fn with_grade(store: &Store, person: UserId, added: &GradeRecord) -> Resul
     let expect = Expect::unchanged(stored.as_ref());
     let mut grade = stored.as_ref().map_or(added, |stored| &stored.value).clone();
     grade.add(added);
+    grade.settle(store).await?;
     if !grade.is_owed() && stored.as_ref().is_some_and(|stored| stored.value.percent() == grade.percent()) {
         return Ok(None);
     }

@@ -39,7 +39,7 @@ impl Counters {
     pub fn of_report(video: &VideoRecord, played: &Played, is_new_viewer: bool, today: Date) -> Self {
         Self {
             periods: Periods::of_day(today, played.begins_view.into(), played.total_ms()),
-            curve: (!played.is_of_other_version).then(|| Curve::of_report(video, played, is_new_viewer)),
+            curve: played.fits_curve.then(|| Curve::of_report(video, played, is_new_viewer)),
             ..Self::default()
         }
     }
@@ -54,11 +54,11 @@ impl Counters {
         }
     }
 
-    /// Merges old days, and drops the curve of a file that was replaced.
+    /// Merges old days, and drops the curve of a file that was replaced. Release 0.6.0 gave broadcasts a curve without a length.
     #[must_use]
     pub fn up_to_date(mut self, file: VideoId, today: Date) -> Self {
         self.periods.merge_old(today);
-        self.curve.take_if(|curve| curve.file != file);
+        self.curve.take_if(|curve| curve.file != file || curve.duration_ms == 0);
         self
     }
 

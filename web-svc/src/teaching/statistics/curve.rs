@@ -16,7 +16,7 @@ pub(super) const MOMENTS: usize = 200;
 pub struct Curve {
     pub(super) file: VideoId,
     /// The length of the original.
-    duration_ms: u64,
+    pub(super) duration_ms: u64,
     pub(super) views: u64,
     /// The views without the repeated ones of people who are signed in.
     viewers: u64,

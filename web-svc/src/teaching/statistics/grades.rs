@@ -6,14 +6,12 @@
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use triton_accounts::launches::{Grading, Launch};
-use triton_api::{
-    CollectionId, Generation, PlatformId, UnknownFields, UserId, VideoId,
-    rest::statistics::{FINISHED_PERCENT, PlayReport},
-};
+use triton_api::{CollectionId, Generation, PlatformId, UnknownFields, UserId, VideoId, rest::statistics::PlayReport};
 use triton_http::ApiError;
+use triton_metadata::store::{Store, StoreError};
 use triton_records::{RecordKey, VideoRecord};
 
-use super::{Played, attendance};
+use super::watched::{self, LiveRanges, Watched};
 use crate::teaching::Teaching;
 
 /// The time for which a record is kept after its last change. The platform keeps the score.
@@ -31,6 +29,9 @@ pub struct GradeRecord {
     pub line_item: String,
     /// One bit for each part, as in the attendance.
     pub parts: u64,
+    /// The ranges of a broadcast, until they have become parts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub live: Option<LiveRanges>,
     /// The share that the platform has accepted. While it is lower, each report sends the score again.
     #[serde(default)]
     pub delivered_percent: u8,
@@ -75,6 +76,7 @@ impl GradeRecord {
             video: launch.video?,
             line_item: launch.line_item.clone()?,
             parts: 0,
+            live: None,
             delivered_percent: 0,
             offered_percent: 0,
             column_percent: 0,
@@ -92,7 +94,22 @@ impl GradeRecord {
     }
 
     pub(crate) fn percent(&self) -> u8 {
-        attendance::percent(self.parts)
+        watched::percent(self.parts)
+    }
+
+    pub(crate) fn is_finished(&self) -> bool {
+        watched::is_finished(self.percent())
+    }
+
+    /// Counts the ranges of a broadcast, if it has ended.
+    pub(crate) async fn settle(&mut self, store: &Store) -> Result<(), StoreError> {
+        if let Some(live) = &self.live
+            && let Some(parts) = live.parts(store, self.video).await?
+        {
+            self.parts |= parts;
+            self.live = None;
+        }
+        Ok(())
     }
 
     /// The time of the last report.
@@ -101,12 +118,14 @@ impl GradeRecord {
     }
 
     pub(crate) fn first_gap_ms(&self, duration_ms: u64) -> Option<u64> {
-        attendance::first_gap_ms(self.parts, duration_ms)
+        watched::first_gap_ms(self.parts, duration_ms)
     }
 
+    /// Returns true if the platform lacks a score, or may lack one after the end of a broadcast.
     pub(crate) fn is_owed(&self) -> bool {
-        let percent_min = if self.grading.only_when_finished { FINISHED_PERCENT } else { 1 };
-        !self.is_gone && self.percent() >= percent_min && (self.needs_check || self.raises(ColumnGrade::Unknown))
+        let has_score = if self.grading.only_when_finished { self.is_finished() } else { self.percent() > 0 };
+        let lacks_score = has_score && (self.needs_check || self.raises(ColumnGrade::Unknown));
+        !self.is_gone && (lacks_score || self.live.is_some())
     }
 
     /// Returns true if a score would raise this grade. No other score may be sent.
@@ -141,6 +160,9 @@ impl GradeRecord {
         (self.parts, self.expires_at) = (self.parts | later.parts, later.expires_at);
         self.delivered_percent = self.delivered_percent.max(later.delivered_percent);
         self.needs_check |= later.needs_check;
+        if let Some(live) = &later.live {
+            self.live.get_or_insert_with(|| live.clone()).add(live);
+        }
     }
 
     /// Adds the reports that wait for their commit in this process.
@@ -160,12 +182,13 @@ pub(crate) fn record(
     report: &PlayReport,
     generation: Option<Generation>,
 ) -> Result<(), ApiError> {
-    let parts = attendance::parts_of(&Played::checked(video, report, generation)?);
+    let Watched { parts, live } = Watched::of_report(video, report, generation, app.now())?;
     app.reports.pending.check_room()?;
     for grade in grades {
         let needs_check = report.begins_view && grade.grading.is_readable;
-        if parts != 0 || needs_check {
-            let added = GradeRecord { parts, needs_check, expires_at: app.now() + KEPT_FOR, ..grade.clone() };
+        if parts != 0 || live.is_some() || needs_check {
+            let expires_at = app.now() + KEPT_FOR;
+            let added = GradeRecord { parts, live: live.clone(), needs_check, expires_at, ..grade.clone() };
             app.reports.pending.add_grade(person, added);
         }
     }

@@ -17,6 +17,7 @@ pub mod periods;
 pub(crate) mod routes;
 pub(crate) mod summary;
 mod sweeper;
+pub mod watched;
 
 use std::{ops::Range, sync::Arc};
 
@@ -49,7 +50,7 @@ impl Reports {
         generation: Option<Generation>,
         now: Timestamp,
     ) -> Result<(), ApiError> {
-        let played = Played::checked(video, report, generation)?;
+        let played = Played::checked(video, report, generation, now)?;
         self.pending.check_room()?;
         let is_new_viewer = self.allowances.spend(reporter, video.id, &played).await?;
         self.pending.add_counters(video.id, Counters::of_report(video, &played, is_new_viewer, today(now)));
@@ -64,36 +65,53 @@ pub struct Played {
     pub ranges_ms: Vec<Range<u64>>,
     /// The length of the video as viewers see it.
     pub duration_ms: u64,
-    /// True if the ranges and the length are those of a version that does not fit the one that plays.
-    pub is_of_other_version: bool,
+    /// False for a broadcast, whose length grows, and for a version that does not fit the one that plays.
+    pub fits_curve: bool,
 }
 
 impl Played {
-    fn checked(video: &VideoRecord, report: &PlayReport, generation: Option<Generation>) -> Result<Self, ApiError> {
-        let does_not_play = || ApiError::new(ProblemType::Conflict, "The video does not play yet.");
-        let duration_ms = video.published.as_ref().ok_or_else(does_not_play)?.duration_ms;
-        let PlayReport { begins_view, played } = report;
-        if !(1..=REPORT_RANGES_MAX).contains(&played.len()) || played.iter().any(|part| part.start_ms >= part.end_ms) {
-            let detail = format!("A report needs 1 to {REPORT_RANGES_MAX} ranges, and each must end after its start.");
-            return Err(ApiError::new(ProblemType::Unprocessable, detail));
-        }
-        let ranges_ms = played.iter().map(|part| part.start_ms..part.end_ms);
-        let begins_view = *begins_view;
+    fn checked(
+        video: &VideoRecord,
+        report: &PlayReport,
+        generation: Option<Generation>,
+        now: Timestamp,
+    ) -> Result<Self, ApiError> {
+        let duration_ms = playing_duration_ms(video, now)?;
+        let ranges_ms = checked_ranges(report)?.into_iter();
+        let begins_view = report.begins_view;
         // The times of another file, or of a forgotten cut, cannot be converted to those that play now.
         let former = generation.filter(|_| video.version(generation).is_err());
         if let Some(duration_ms) = former.and_then(|former| video.former_duration_ms(former)) {
             let ranges_ms = ranges_ms.map(|range| range.start.min(duration_ms)..range.end.min(duration_ms)).collect();
-            return Ok(Self { begins_view, ranges_ms, duration_ms, is_of_other_version: true });
+            return Ok(Self { begins_view, ranges_ms, duration_ms, fits_curve: false });
         }
         let version = video.watched_version(generation);
         let ranges_ms = ranges_ms.flat_map(|range| version.playing_ranges(range));
         let ranges_ms = ranges_ms.map(|range| range.start.min(duration_ms)..range.end.min(duration_ms)).collect();
-        Ok(Self { begins_view, ranges_ms, duration_ms, is_of_other_version: false })
+        Ok(Self { begins_view, ranges_ms, duration_ms, fits_curve: !video.is_live_generation(generation) })
     }
 
     fn total_ms(&self) -> u64 {
         self.ranges_ms.iter().map(|range| range.end - range.start).fold(0, u64::saturating_add)
     }
+}
+
+/// The length of the version that plays. A running broadcast is as long as it has lasted.
+fn playing_duration_ms(video: &VideoRecord, now: Timestamp) -> Result<u64, ApiError> {
+    let does_not_play = || ApiError::new(ProblemType::Conflict, "The video does not play yet.");
+    let published = video.published.as_ref().ok_or_else(does_not_play)?;
+    let Some(running) = video.broadcast.as_ref().filter(|_| video.is_on_air()) else {
+        return Ok(published.duration_ms);
+    };
+    Ok(u64::try_from(now.duration_since(running.started_at).as_millis()).unwrap_or(0))
+}
+
+fn checked_ranges(PlayReport { played, .. }: &PlayReport) -> Result<Vec<Range<u64>>, ApiError> {
+    if !(1..=REPORT_RANGES_MAX).contains(&played.len()) || played.iter().any(|part| part.start_ms >= part.end_ms) {
+        let detail = format!("A report needs 1 to {REPORT_RANGES_MAX} ranges, and each must end after its start.");
+        return Err(ApiError::new(ProblemType::Unprocessable, detail));
+    }
+    Ok(played.iter().map(|part| part.start_ms..part.end_ms).collect())
 }
 
 /// The middle of one of `parts` equal parts of a duration.

@@ -3,9 +3,12 @@
 use jiff::Timestamp;
 use triton_api::VideoId;
 use triton_records::FileNumber;
-use web_svc::teaching::statistics::attendance::{
-    VIDEOS_MAX,
-    attendance_record::{AttendanceRecord, Edition},
+use web_svc::teaching::statistics::{
+    attendance::{
+        VIDEOS_MAX,
+        attendance_record::{AttendanceRecord, Edition},
+    },
+    watched::Watched,
 };
 
 const ALL_PARTS: u64 = (1 << 50) - 1;
@@ -15,7 +18,7 @@ fn report(video: VideoId, version: u32, edition: u32) -> AttendanceRecord {
         Timestamp::UNIX_EPOCH,
         video,
         FileNumber { version, edition },
-        ALL_PARTS,
+        Watched { parts: ALL_PARTS, live: None },
         Timestamp::now(),
     )
 }

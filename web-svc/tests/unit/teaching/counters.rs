@@ -27,7 +27,7 @@ fn view(video: &VideoRecord, start_ms: u64, end_ms: u64, today: Date) -> Counter
     let ranges_ms = std::iter::once(start_ms..end_ms).collect();
     Counters::of_report(
         video,
-        &Played { begins_view: true, ranges_ms, duration_ms: end_ms, is_of_other_version: false },
+        &Played { begins_view: true, ranges_ms, duration_ms: end_ms, fits_curve: true },
         true,
         today,
     )

@@ -4,14 +4,16 @@ use http::{Method, StatusCode, header};
 use jiff::Timestamp;
 use serde_json::{Value, json};
 use triton_accounts::launches::PlatformRecord;
-use triton_api::rest::statistics::FINISHED_PERCENT;
 use url::Url;
 
 use super::{RESULTS_SCOPE, SCOPE};
 use crate::teaching::{
     Teaching,
     lti::requests::{RequestError, SHORT_ANSWER_BYTES_MAX, request, send_with_token},
-    statistics::grades::{ColumnGrade, GradeRecord},
+    statistics::{
+        grades::{ColumnGrade, GradeRecord},
+        watched,
+    },
 };
 
 const CANVAS_SUBMISSION: &str = "https://canvas.instructure.com/lti/submission";
@@ -44,7 +46,7 @@ impl Column<'_> {
     }
 
     pub(super) async fn write(&self, grade: &GradeRecord, time: Timestamp) -> Result<(), RequestError> {
-        let is_finished = grade.percent() >= FINISHED_PERCENT;
+        let is_finished = grade.is_finished();
         let mut score = json!({
             "userId": self.subject,
             "timestamp": format!("{time:.3}"),
@@ -57,7 +59,7 @@ impl Column<'_> {
             return self.post(&score).await;
         }
         // Each submission uses up one of the learner's attempts.
-        let submits = is_finished && grade.delivered_percent < FINISHED_PERCENT;
+        let submits = is_finished && !watched::is_finished(grade.delivered_percent);
         // Despite its name, the second flag also protects our own earlier score. So it cannot always be set.
         score[CANVAS_SUBMISSION] =
             json!({"new_submission": submits, "prioritize_non_tool_grade": grade.has_other_grade});

@@ -7,7 +7,7 @@ use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use triton_accounts::{launches::Refusal, records::UserRecord};
-use triton_api::{UserId, rest::statistics::FINISHED_PERCENT};
+use triton_api::UserId;
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect, decide},
@@ -55,7 +55,7 @@ pub(crate) fn message(person: UserId, grade: &GradeRecord, now: Timestamp) -> Ou
         json!(Payload { person, grade: key, is_late: false }),
         now,
     );
-    let pause = if grade.percent() < FINISHED_PERCENT { PAUSE } else { SignedDuration::ZERO };
+    let pause = if grade.is_finished() { SignedDuration::ZERO } else { PAUSE };
     OutboxRecord { id, not_before: new.created_at + pause, expires_at: new.created_at + TRIED_FOR, ..new }
 }
 
@@ -68,10 +68,15 @@ pub(super) fn late_message(person: UserId, grade: &GradeRecord, now: Timestamp) 
 pub(crate) async fn deliver(app: &Teaching, message: &OutboxRecord) -> Result<Attempt, ApiError> {
     let Payload { person, grade, is_late } = Payload::deserialize(&message.payload).map_err(ApiError::internal)?;
     let key = RecordKey::from_stored(grade);
+    settle(app, &key).await?;
     let grade = app.store.get::<GradeRecord>(&key).await?.filter(|grade| grade.value.is_owed());
     let Some((Stored { value: mut grade, .. }, user)) = grade.zip(app.accounts.user(person).await?) else {
         return Ok(Outcome::Dropped.into());
     };
+    // A score is never lowered, so it has to wait for the length of a broadcast.
+    if grade.live.is_some() {
+        return Ok(Outcome::Postponed.into());
+    }
     let platform = app.accounts.platform(grade.platform).await?;
     let Some((platform, subject)) = platform.zip(user.subject_at(grade.platform)) else {
         return Ok(Outcome::Dropped.into());
@@ -111,6 +116,20 @@ pub(crate) async fn deliver(app: &Teaching, message: &OutboxRecord) -> Result<At
     })
     .await?;
     Ok(Outcome::Delivered.into())
+}
+
+/// Stores the share of a broadcast that has ended.
+async fn settle(app: &Teaching, key: &RecordKey) -> Result<(), ApiError> {
+    decide(&*app.journal, || async {
+        let Some(stored) = app.store.get::<GradeRecord>(key).await? else { return Ok(((), None)) };
+        let mut grade = stored.value.clone();
+        grade.settle(&app.store).await?;
+        if grade == stored.value {
+            return Ok(((), None));
+        }
+        Ok::<_, ApiError>(((), Some(Change::new().put(key.clone(), Expect::At(stored.revision), &grade)?)))
+    })
+    .await
 }
 
 /// Changes the latest version of a grade, because reports go on during a delivery.

@@ -1,4 +1,4 @@
-//! The record of one person in one collection, and the rule of what counts as finished. It performs no I/O.
+//! The record of one person in one collection. It performs no I/O.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -6,12 +6,15 @@ use jiff::{Timestamp, civil::Date};
 use serde::{Deserialize, Serialize};
 use triton_api::{
     UnknownFields, VideoId,
-    rest::statistics::{AttendedVideo, Completion, FINISHED_PERCENT},
+    rest::statistics::{AttendedVideo, Completion},
 };
 use triton_records::{CollectionRecord, FileNumber, VideoRecord};
 
-use super::{VIDEOS_MAX, percent};
-use crate::teaching::statistics::today;
+use super::VIDEOS_MAX;
+use crate::teaching::statistics::{
+    today,
+    watched::{LIVE_RANGES_MAX, LiveRanges, Watched, is_finished, percent},
+};
 
 /// The parts of a collection's videos that one person has played.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,6 +33,9 @@ pub struct AttendanceRecord {
     /// The latest file that was played until then, unless it is the first of its edition.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     versions: BTreeMap<Edition, u32>,
+    /// The ranges of broadcasts that have not become parts yet.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) live: BTreeMap<Edition, LiveRanges>,
     /// Fields of newer versions.
     #[serde(flatten)]
     rest: UnknownFields,
@@ -54,13 +60,16 @@ impl AttendanceRecord {
             parts: BTreeMap::new(),
             finished: BTreeMap::new(),
             versions: BTreeMap::new(),
+            live: BTreeMap::new(),
             rest: UnknownFields::new(),
         }
     }
 
-    pub fn of_report(since: Timestamp, video: VideoId, file: FileNumber, parts: u64, now: Timestamp) -> Self {
+    pub fn of_report(since: Timestamp, video: VideoId, file: FileNumber, watched: Watched, now: Timestamp) -> Self {
         let mut record = Self::empty(since, now);
-        record.add_parts(Edition { video, number: file.edition }, parts, file.version, None, now);
+        let edition = Edition { video, number: file.edition };
+        record.add_parts(edition, watched.parts, file.version, None, now);
+        record.live.extend(watched.live.map(|live| (edition, live)));
         record
     }
 
@@ -78,6 +87,16 @@ impl AttendanceRecord {
         for (edition, parts) in &later.parts {
             self.add_parts(*edition, *parts, later.version(*edition), later.finished.get(edition).copied(), now);
         }
+        for (edition, live) in later.live.iter().filter(|(edition, _)| self.parts.contains_key(edition)) {
+            self.live.entry(*edition).and_modify(|known| known.add(live)).or_insert_with(|| live.clone());
+        }
+    }
+
+    /// Replaces the ranges of an ended broadcast with their parts.
+    pub(super) fn settle(&mut self, edition: Edition, parts: u64) {
+        if let Some(live) = self.live.remove(&edition) {
+            self.add_parts(edition, parts, self.version(edition), None, live.reported_at);
+        }
     }
 
     pub(crate) fn videos(&self) -> Vec<VideoId> {
@@ -92,7 +111,9 @@ impl AttendanceRecord {
 
     /// Returns true if the record is not larger than those that this version writes.
     pub fn is_within_limits(&self) -> bool {
-        self.parts.len().max(self.finished.len()).max(self.versions.len()) <= VIDEOS_MAX
+        let counts = [self.parts.len(), self.finished.len(), self.versions.len(), self.live.len()];
+        counts.iter().all(|count| *count <= VIDEOS_MAX)
+            && self.live.values().all(|live| live.ranges().len() <= LIVE_RANGES_MAX)
     }
 
     pub(super) fn parts(&self, edition: Edition) -> u64 {
@@ -100,7 +121,7 @@ impl AttendanceRecord {
     }
 
     pub fn has_finished(&self, edition: Edition) -> bool {
-        percent(self.parts(edition)) >= FINISHED_PERCENT
+        is_finished(percent(self.parts(edition)))
     }
 
     /// A video without a time was finished before the others.
@@ -161,6 +182,7 @@ impl AttendanceRecord {
         self.parts.retain(|edition, _| is_kept(edition));
         self.finished.retain(|edition, _| is_kept(edition));
         self.versions.retain(|edition, _| is_kept(edition));
+        self.live.retain(|edition, _| is_kept(edition));
     }
 }
 

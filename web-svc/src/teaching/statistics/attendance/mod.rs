@@ -13,26 +13,23 @@ use triton_accounts::Identity;
 use triton_api::{
     CollectionId, Generation, ProblemType, RecordKind, UserId, VideoId,
     rest::statistics::{
-        AssignedVideo, AttendancePage, AttendanceQuery, Attendee, Completion, FINISHED_PERCENT, MissingPerson,
-        PlayReport,
+        AssignedVideo, AttendancePage, AttendanceQuery, Attendee, Completion, MissingPerson, PlayReport,
     },
 };
 use triton_http::ApiError;
 use triton_metadata::{
     journal::{Change, Expect},
-    store::{Changed, StoreError, Stored},
+    store::{Changed, Store, StoreError, Stored},
 };
 use triton_records::{CollectionRecord, RecordKey, VideoRecord, audience};
 
 pub(crate) use self::attendance_record::AttendanceRecord;
 use self::attendance_record::Edition;
-use super::{Played, middle_ms};
+use super::watched::Watched;
 use crate::{library::collections::expected, teaching::Teaching};
 
 /// The number of videos in one record.
 pub const VIDEOS_MAX: usize = 500;
-/// The number of equal parts of a video. Their bits fit into a number that every reader of JSON keeps exact.
-const PARTS: usize = 50;
 /// The number of records that one change deletes.
 const RECORDS_PER_CHANGE: usize = 100;
 /// The number of partly read lists that stay in memory.
@@ -60,23 +57,14 @@ impl Lesson {
     }
 }
 
-pub(crate) fn percent(parts: u64) -> u8 {
-    u8::try_from((parts.count_ones() as usize * 100 / PARTS).min(100)).unwrap_or(100)
-}
-
-/// One bit for each part whose middle was played.
-pub(super) fn parts_of(played: &Played) -> u64 {
-    let was_played = |part: &usize| {
-        let middle_ms = middle_ms(*part, PARTS, played.duration_ms);
-        played.ranges_ms.iter().any(|range| range.contains(&middle_ms))
-    };
-    (0..PARTS).filter(was_played).map(|part| 1_u64 << part).sum()
-}
-
-/// The start of the first part that was not played.
-pub(super) fn first_gap_ms(parts: u64, duration_ms: u64) -> Option<u64> {
-    let part = u64::from(parts.trailing_ones());
-    (part < PARTS as u64).then(|| duration_ms.saturating_mul(part) / PARTS as u64)
+/// Counts the broadcasts that have ended since the record was written. Every reader of the shares calls this first.
+pub(crate) async fn settled(store: &Store, mut record: AttendanceRecord) -> Result<AttendanceRecord, StoreError> {
+    for (edition, live) in record.live.clone() {
+        if let Some(parts) = live.parts(store, edition.video).await? {
+            record.settle(edition, parts);
+        }
+    }
+    Ok(record)
 }
 
 /// Records a report of a person who may watch the video.
@@ -91,10 +79,10 @@ pub(crate) fn record(
     let Some((collection, since)) = collection.and_then(|one| Some((one.id, one.attendance_since?))) else {
         return Err(ApiError::new(ProblemType::Conflict, "No collection records who watches this video."));
     };
-    let played = Played::checked(video, report, generation)?;
+    let watched = Watched::of_report(video, report, generation, app.now())?;
     app.reports.pending.check_room()?;
     let file = generation.map_or(video.file_number(), |generation| video.file_number_of(generation));
-    let record = AttendanceRecord::of_report(since, video.id, file, parts_of(&played), app.now());
+    let record = AttendanceRecord::of_report(since, video.id, file, watched, app.now());
     app.reports.pending.add_attendance(collection, person, record, app.now());
     Ok(())
 }
@@ -182,6 +170,7 @@ pub(crate) async fn attendees(
     let places: HashMap<VideoId, usize> = videos.iter().copied().zip(0..).collect();
     let mut attendees = Vec::new();
     for (key, Stored { value: record, .. }) in records_of(app, collection.id).await? {
+        let record = settled(&app.store, record).await?;
         let mut begun = record.videos();
         begun.retain(|id| places.contains_key(id));
         begun.sort_by_key(|id| places.get(id));
@@ -190,8 +179,7 @@ pub(crate) async fn attendees(
         let is_shown = record.belongs_to(collection) && !videos.is_empty();
         let Some((_, person)) = key.attendee().filter(|_| is_shown) else { continue };
         let Some(user) = app.accounts.user(person).await? else { continue };
-        let finished = videos.iter().filter(|video| video.percent >= FINISHED_PERCENT).count();
-        let Completion { finished_all, finished_at, .. } = record.completion(&assigned);
+        let Completion { finished, finished_all, finished_at, .. } = record.completion(&assigned);
         let (name, display_name, last_date) = (user.name, user.display_name, record.last_date);
         let attendee = Attendee { name, display_name, last_date, finished, finished_at, finished_all, videos };
         attendees.push((person, attendee));

@@ -10,8 +10,11 @@ use triton_api::{
 use triton_metadata::store::{EntryListing, StoreError};
 use triton_records::{CollectionRecord, RecordKey, VideoRecord};
 
-use super::{AttendanceRecord, Lesson, assigned, first_gap_ms, has_scheduled_videos};
-use crate::{library::collections::entries, teaching::Teaching};
+use super::{AttendanceRecord, Lesson, assigned, has_scheduled_videos, settled};
+use crate::{
+    library::collections::entries,
+    teaching::{Teaching, statistics::watched::first_gap_ms},
+};
 
 /// The attendance of the caller in a collection that they may watch.
 pub(crate) struct OwnAttendance<'a> {
@@ -37,8 +40,11 @@ impl<'a> OwnAttendance<'a> {
         let stored = app.store.get::<AttendanceRecord>(&RecordKey::attendance(collection.id, person)).await?;
         let all = stored.map(|stored| stored.value).into_iter().chain(pending);
         let mut current = all.filter(|record| record.belongs_to(collection));
-        let mut record = current.next().unwrap_or_else(|| AttendanceRecord::empty(since, app.now()));
-        current.for_each(|later| record.add(&later, app.now()));
+        let first = current.next().unwrap_or_else(|| AttendanceRecord::empty(since, app.now()));
+        let mut record = settled(&app.store, first).await?;
+        for later in current {
+            record.add(&settled(&app.store, later).await?, app.now());
+        }
         Ok(Some(Self { app, caller, collection, record }))
     }
 

@@ -16,8 +16,6 @@ export interface Bar {
   watched_ms: number;
 }
 
-/** As on the server. */
-const FINISHED_PERCENT = 90;
 const DAY_MS = 86_400_000;
 const [YEAR_CHARS, MONTH_CHARS, DAY_CHARS] = [4, 7, 10];
 
@@ -74,12 +72,6 @@ export function chaptersOf({ chapters, retention, retention_ms }: Statistics): C
     const share = points.length > 0 ? points.reduce((sum, point) => sum + point.share, 0) / points.length : null;
     return { title, start_ms, end_ms, share };
   });
-}
-
-/** A person's progress in a course. Only the assigned `videos` count. */
-export function progressOf(played: { id: string; percent: number }[], videos: { id: string }[]): { done: number; total: number } {
-  const available = new Set(videos.map(({ id }) => id));
-  return { done: played.filter(({ id, percent }) => available.has(id) && percent >= FINISHED_PERCENT).length, total: available.size };
 }
 
 /** The separator that spreadsheets expect in the person's language. */

@@ -15,7 +15,7 @@
   import { m } from '../../../paraglide/messages';
   import { describeVersion, type AssignedVideo } from '../progress/shares';
   import CsvLink from '../CsvLink.svelte';
-  import { formatPeriod, formatShare, progressOf } from '../figures';
+  import { formatPeriod, formatShare } from '../figures';
   import MissingPeople from './MissingPeople.svelte';
 
   interface Props {
@@ -130,7 +130,7 @@
               </details>
               {#if person.finished_at}<span class="muted finish">{describeFinish(person.finished_at)}</span>{/if}
             </td>
-            <td class="figure">{videos ? m.shell_done_of(progressOf(person.videos, videos)) : person.finished}</td>
+            <td class="figure">{videos ? m.shell_done_of({ done: person.finished, total: videos.length }) : person.finished}</td>
             <td class="figure">{formatPeriod(person.last_date)}</td>
           </tr>
         {/each}
