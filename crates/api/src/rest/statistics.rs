@@ -201,7 +201,7 @@ pub struct AttendancePage {
     pub assigned: Option<Vec<AssignedVideo>>,
 }
 
-/// A video that the audience of a collection can watch, or could until its end.
+/// A video that the audience of a collection can watch, or could until its end. Hand-ins are never assigned.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct AssignedVideo {
     /// The video's id.

@@ -408,6 +408,11 @@ impl VideoRecord {
         self.hand_in.as_ref().is_some_and(|hand_in| !hand_in.is_released)
     }
 
+    /// Returns true if a collection may ask its audience to watch it. Nobody has to watch a hand-in, even after its release.
+    pub fn can_be_lesson(&self) -> bool {
+        self.hand_in.is_none()
+    }
+
     /// The person who has handed it in, and so may watch it. That ends if somebody replaces the file. A recovered
     /// video waits for its review even for them.
     pub fn watching_sender(&self) -> Option<UserId> {

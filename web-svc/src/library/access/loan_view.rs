@@ -35,10 +35,8 @@ pub(super) async fn complete(
             video.loans.extend(loan(app, record, borrower, true).await?.map(|loan| Loan { collection, ..loan }));
         }
     }
-    // A person who checks their own hand-in has not begun the course.
-    let is_own_hand_in = record.is_withheld(app.now()) && record.watching_sender() == caller.user_id();
     let recording = recording_collection(caller, record, collections, borrower.map(|borrower| borrower.id), app.now());
-    let Some(recording) = recording.filter(|_| caller.user_id().is_some() && !is_own_hand_in) else { return Ok(()) };
+    let Some(recording) = recording.filter(|_| caller.user_id().is_some()) else { return Ok(()) };
     let path = ATTEND.replace("{id}", &record.id.to_string());
     video.takes_attendance = borrower.is_none();
     video.attendance = Some(AttendanceNote {
@@ -58,7 +56,7 @@ pub(crate) fn recording_collection<'a>(
     named: Option<CollectionId>,
     now: Timestamp,
 ) -> Option<&'a CollectionRecord> {
-    if matches!(caller, Identity::Person(person) if person.is_platform_guest()) {
+    if !record.can_be_lesson() || matches!(caller, Identity::Person(person) if person.is_platform_guest()) {
         return None;
     }
     let home = collections.home.as_ref();

@@ -62,6 +62,8 @@ pub struct EntryListing {
     pub unreleased: Option<bool>,
     /// Only videos that have arrived through this link.
     pub hand_in_link: Option<LinkId>,
+    /// Leaves out all hand-ins, also released ones.
+    pub without_hand_ins: bool,
     /// The language whose alphabet decides the order of titles.
     pub language: Option<Language>,
 }
@@ -169,6 +171,9 @@ impl Store {
         }
         if let Some(link) = listing.hand_in_link {
             query.push(" AND +v.hand_in_link = ").push_bind(link.to_string());
+        }
+        if listing.without_hand_ins {
+            query.push(" AND +v.hand_in_link IS NULL");
         }
         if !listing.is_in_charge {
             query.push(" AND ifnull(v.from_ms, 0) <= ").push_bind(self.now().as_millisecond());

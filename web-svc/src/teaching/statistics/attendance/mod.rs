@@ -51,10 +51,6 @@ impl Lesson {
             duration_ms: video.published.as_ref().map_or(0, |published| published.duration_ms),
         }
     }
-
-    fn editions(lessons: &[Self]) -> Vec<Edition> {
-        lessons.iter().map(|lesson| lesson.edition).collect()
-    }
 }
 
 /// Counts the broadcasts that have ended since the record was written. Every reader of the shares calls this first.
@@ -160,7 +156,7 @@ pub(crate) async fn attendees(
     collection: &CollectionRecord,
     videos: &[VideoId],
 ) -> Result<Vec<(UserId, Attendee)>, StoreError> {
-    let assigned = Lesson::editions(&assigned(app, collection.id).await?);
+    let assigned = Syllabus::of(app, collection.id).await?.editions();
     let mut editions: HashMap<VideoId, Edition> = assigned.iter().map(|edition| (edition.video, *edition)).collect();
     for id in videos {
         if !editions.contains_key(id) {
@@ -188,33 +184,40 @@ pub(crate) async fn attendees(
     Ok(attendees)
 }
 
-/// The videos that people have to finish. They are the same for every caller, so learners and managers get the same figures.
-async fn assigned(app: &Teaching, collection: CollectionId) -> Result<Vec<Lesson>, StoreError> {
-    let mut lessons = Vec::new();
-    for id in candidates(app, collection).await? {
-        let video = app.store.video(id).await?.filter(|video| is_assigned(&video.value, collection, app.now()));
-        lessons.extend(video.map(|video| Lesson::of(&video.value)));
-    }
-    Ok(lessons)
+/// The lessons of a collection. They are the same for every caller, so learners and managers get the same figures.
+#[derive(Default)]
+struct Syllabus {
+    /// The lessons that the audience can watch, or could until their end.
+    assigned: Vec<Lesson>,
+    /// True if the audience gets a further lesson later.
+    has_scheduled: bool,
 }
 
-/// Returns true if the audience gets a further video at a later start time.
-async fn has_scheduled_videos(app: &Teaching, collection: CollectionId) -> Result<bool, StoreError> {
-    for id in candidates(app, collection).await? {
-        let Some(video) = app.store.video(id).await?.filter(|video| video.value.deleted_at.is_none()) else { continue };
-        if audience::of_viewers(&video.value, collection).is_some_and(|one| !one.times().has_begun(app.now())) {
-            return Ok(true);
+impl Syllabus {
+    async fn of(app: &Teaching, collection: CollectionId) -> Result<Self, StoreError> {
+        let mut ids = app.store.videos_at_home_in(collection).await?;
+        ids.extend(app.store.videos_lent_to(collection).await?);
+        ids.sort_unstable();
+        ids.dedup();
+        let mut syllabus = Self::default();
+        for id in ids {
+            let video = app.store.video(id).await?.map(|video| video.value);
+            let Some(video) = video.filter(|video| video.can_be_lesson() && video.deleted_at.is_none()) else {
+                continue;
+            };
+            let Some(admission) = audience::of_viewers(&video, collection) else { continue };
+            if !admission.times().has_begun(app.now()) {
+                syllabus.has_scheduled = true;
+            } else if video.published.is_some() {
+                syllabus.assigned.push(Lesson::of(&video));
+            }
         }
+        Ok(syllabus)
     }
-    Ok(false)
-}
 
-async fn candidates(app: &Teaching, collection: CollectionId) -> Result<Vec<VideoId>, StoreError> {
-    let mut ids = app.store.videos_at_home_in(collection).await?;
-    ids.extend(app.store.videos_lent_to(collection).await?);
-    ids.sort_unstable();
-    ids.dedup();
-    Ok(ids)
+    fn editions(&self) -> Vec<Edition> {
+        self.assigned.iter().map(|lesson| lesson.edition).collect()
+    }
 }
 
 /// The assigned ones of these videos, in their order.
@@ -223,14 +226,9 @@ async fn assigned_among(
     id: CollectionId,
     videos: &[VideoId],
 ) -> Result<Vec<AssignedVideo>, StoreError> {
-    let mut all: HashMap<_, _> = assigned(app, id).await?.into_iter().map(|one| (one.video.id, one.video)).collect();
+    let assigned = Syllabus::of(app, id).await?.assigned;
+    let mut all: HashMap<_, _> = assigned.into_iter().map(|one| (one.video.id, one.video)).collect();
     Ok(videos.iter().filter_map(|video| all.remove(video)).collect())
-}
-
-/// Returns true if the audience of a collection can watch the video, or could until its end.
-fn is_assigned(video: &VideoRecord, collection: CollectionId, now: Timestamp) -> bool {
-    let has_begun = audience::of_viewers(video, collection).is_some_and(|one| one.times().has_begun(now));
-    has_begun && video.published.is_some() && video.deleted_at.is_none()
 }
 
 /// Deletes the records of a collection that has stopped recording, or was deleted. The sweeper finishes this after a failure.

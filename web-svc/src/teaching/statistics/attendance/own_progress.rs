@@ -10,7 +10,7 @@ use triton_api::{
 use triton_metadata::store::{EntryListing, StoreError};
 use triton_records::{CollectionRecord, RecordKey, VideoRecord};
 
-use super::{AttendanceRecord, Lesson, assigned, has_scheduled_videos, settled};
+use super::{AttendanceRecord, Lesson, Syllabus, settled};
 use crate::{
     library::collections::entries,
     teaching::{Teaching, statistics::watched::first_gap_ms},
@@ -50,10 +50,11 @@ impl<'a> OwnAttendance<'a> {
 
     /// The figures include videos that have ended, but the list names only those that the caller finds.
     pub(crate) async fn progress(&self, listing: EntryListing) -> Result<OwnProgress, StoreError> {
-        let lessons = assigned(self.app, self.collection.id).await?;
-        let completion = self.record.completion(&Lesson::editions(&lessons));
-        let is_course_finished = completion.finished_all && !has_scheduled_videos(self.app, self.collection.id).await?;
-        let mut lessons: HashMap<_, _> = lessons.into_iter().map(|lesson| (lesson.video.id, lesson)).collect();
+        let syllabus = Syllabus::of(self.app, self.collection.id).await?;
+        let completion = self.record.completion(&syllabus.editions());
+        let is_course_finished = completion.finished_all && !syllabus.has_scheduled;
+        let mut lessons: HashMap<_, _> =
+            syllabus.assigned.into_iter().map(|lesson| (lesson.video.id, lesson)).collect();
         let listed = entries::listed(self.app, self.caller, self.collection, listing).await?;
         let found = listed.iter().filter_map(|video| lessons.remove(&video.id));
         Ok(OwnProgress { completion, is_course_finished, videos: found.map(|lesson| self.share(lesson)).collect() })
@@ -80,7 +81,7 @@ pub(crate) async fn completion(
     collection: &CollectionRecord,
 ) -> Result<Option<Completion>, StoreError> {
     let Some(own) = OwnAttendance::of(app, caller, collection).await? else { return Ok(None) };
-    Ok(Some(own.record.completion(&Lesson::editions(&assigned(app, collection.id).await?))))
+    Ok(Some(own.record.completion(&Syllabus::of(app, collection.id).await?.editions())))
 }
 
 /// The caller's account, if they may read with it.

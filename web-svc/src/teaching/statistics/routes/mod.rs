@@ -50,14 +50,15 @@ async fn videos_of(
     Ok(listed.into_iter().map(|video| video.id).filter(|id| at_home.binary_search(id).is_ok()).collect())
 }
 
-/// The videos whose attendance the collection records: its own and the lent ones, in its order.
+/// The videos whose attendance the collection records: its own and the lent ones without hand-ins, in its order.
 pub(crate) async fn attended_videos_of(
     app: &Teaching,
     caller: &Identity,
     collection: &CollectionRecord,
 ) -> Result<Vec<VideoId>, StoreError> {
     let at_home = app.store.videos_at_home_in(collection.id).await?;
-    let mut listed = entries::listed(app, caller, collection, EntryListing::default()).await?;
+    let lessons = EntryListing { without_hand_ins: true, ..EntryListing::default() };
+    let mut listed = entries::listed(app, caller, collection, lessons).await?;
     listed.retain(|video| video.is_lent || at_home.binary_search(&video.id).is_ok());
     let mut videos: Vec<VideoId> = listed.into_iter().map(|video| video.id).collect();
     // A lent video leaves the collection's list at its own end, but the class has watched it.
@@ -67,7 +68,7 @@ pub(crate) async fn attended_videos_of(
         let has_ended = |video: &VideoRecord| {
             video.deleted_at.is_none() && video.has_started(app.now()) && video.is_withheld(app.now())
         };
-        videos.extend(video.filter(has_ended).map(|video| video.id));
+        videos.extend(video.filter(VideoRecord::can_be_lesson).filter(has_ended).map(|video| video.id));
     }
     Ok(videos)
 }

@@ -31,6 +31,11 @@ export function coverUrl({ poster }: Collection): string | null {
   return poster ? `${poster}&small=true` : null;
 }
 
+/** The server's count includes the hand-ins that wait in their assignments. */
+export function shownCount({ video_count, unreleased_count, can_manage, is_saved }: Collection): number {
+  return can_manage && !is_saved ? video_count - unreleased_count : video_count;
+}
+
 export function listCollections(query: CollectionQuery, signal?: AbortSignal): Promise<CollectionPage> {
   return bodyOf(api.GET('/api/v1/collections', { params: { query }, signal }));
 }

@@ -18,7 +18,7 @@
     Trash2,
   } from 'lucide';
   import { untrack } from 'svelte';
-  import { changeCollection, getCollection, type Collection } from '../../api/library/collections';
+  import { changeCollection, getCollection, shownCount, type Collection } from '../../api/library/collections';
   import { explain } from '../../api/problem';
   import { isAhead, isPlayable } from '../../api/video';
   import Icon from '../../components/Icon.svelte';
@@ -77,10 +77,8 @@
 
   const facts = $derived.by(() => {
     const { video_count, duration_ms, owner } = collection;
-    // The server's figures include the hand-ins that wait in their assignments.
-    const waiting = hasDesk(collection) ? collection.unreleased_count : 0;
-    const count = video_count - waiting;
-    const length = duration_ms > 0 && waiting === 0 ? `, ${formatRough(duration_ms)}` : '';
+    const count = shownCount(collection);
+    const length = duration_ms > 0 && count === video_count ? `, ${formatRough(duration_ms)}` : '';
     const isMine = session.open || owner === session.user?.display_name;
     const parts = [`${m.collections_count({ count })}${length}`];
     if (is_saved) parts.push(m.collections_saved_hint());

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Collection } from '../../api/library/collections';
+  import { shownCount, type Collection } from '../../api/library/collections';
   import { isAhead } from '../../api/video';
   import CardAudience from '../../video/cards/CardAudience.svelte';
   import { formatDate, formatMoment } from '../../utilities/format';
@@ -34,7 +34,7 @@
   <p class="card-meta">
     <CardAudience shared={collection} />
     {#if collection.channel}<span class="owner">{collection.channel.name}</span>{/if}
-    <span class="count">{m.collections_count({ count: collection.video_count })}</span>
+    <span class="count">{m.collections_count({ count: shownCount(collection) })}</span>
   </p>
 </li>
 

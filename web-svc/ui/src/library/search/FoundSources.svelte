@@ -1,6 +1,6 @@
 <script lang="ts">
   import { Layers } from 'lucide';
-  import { coverUrl } from '../../api/library/collections';
+  import { coverUrl, shownCount } from '../../api/library/collections';
   import Icon from '../../components/Icon.svelte';
   import { m } from '../../paraglide/messages';
   import { collectionPath } from '../../utilities/routing/route';
@@ -22,7 +22,7 @@
         </span>
         <span>
           <strong>{collection.title}</strong>
-          <span class="muted">{m.channels_collection()} · {m.collections_count({ count: collection.video_count })}</span>
+          <span class="muted">{m.channels_collection()} · {m.collections_count({ count: shownCount(collection) })}</span>
         </span>
       </a>
     </li>
