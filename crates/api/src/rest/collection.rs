@@ -156,7 +156,8 @@ pub struct Collection {
     /// The videos that the caller has handed in, the earliest first. Absent in lists of collections.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub own_hand_ins: Vec<OwnHandIn>,
-    /// The number of comments in its discussions. Absent in lists of collections, and if the caller may not manage it.
+    /// The number of comments in its discussions, without the feedback on hand-ins. Absent in lists of collections, and if the
+    /// caller may not manage it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub comment_count: Option<u32>,
     /// The number of videos, including loans and shortcuts.

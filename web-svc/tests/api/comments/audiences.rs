@@ -91,6 +91,9 @@ async fn private_threads_and_feedback_stay_private() {
 
     let count = async |caller: &Caller| caller.json(&collection(course, "")).await["comment_count"].as_u64();
     let before = count(editor).await.unwrap();
+    write(editor, &homework, json!({"text": "Better", "reply_to": feedback}), 201).await;
+    write(sender, &homework, json!({"text": "Is it long enough?"}), 201).await;
+    assert_eq!(count(editor).await, Some(before), "feedback outlives the collection");
     write(classmate, &homework, json!({"text": "Sorry"}), 201).await;
     assert_eq!([count(editor).await, count(classmate).await], [Some(before + 1), None]);
 }

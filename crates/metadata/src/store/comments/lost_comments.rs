@@ -25,6 +25,18 @@ impl Store {
         Ok(rows.iter().filter_map(super::thread_queries::discussion_in).collect())
     }
 
+    /// The number of comments in the discussions of a collection, without the feedback that outlives it.
+    pub async fn count_comments_in(&self, collection: CollectionId) -> Result<u32, StoreError> {
+        let query = sqlx::query(AssertSqlSafe(format!(
+            "SELECT count(*) FROM discussions d CROSS JOIN comments one ON one.discussion = d.row_id
+             WHERE d.collection = ?
+               AND NOT EXISTS (SELECT 1 FROM comments c CROSS JOIN records u ON u.key = 'user/' || {GETS_FEEDBACK}
+                               WHERE c.id = coalesce(one.thread, one.id))",
+        )));
+        let row = query.bind(collection.to_string()).fetch_one(&self.readers).await;
+        Ok(row.during("counting the comments of a collection")?.get(0))
+    }
+
     /// The discussions of a collection.
     pub async fn discussions_of(&self, collection: CollectionId) -> Result<Vec<DiscussionId>, StoreError> {
         let query = sqlx::query("SELECT video, collection FROM discussions WHERE collection = ?");

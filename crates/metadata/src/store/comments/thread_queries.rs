@@ -125,15 +125,6 @@ impl Store {
         Ok((row.get(0), row.get(1)))
     }
 
-    /// The number of comments in all discussions of a collection.
-    pub async fn count_comments_in(&self, collection: CollectionId) -> Result<u32, StoreError> {
-        let query = sqlx::query(
-            "SELECT count(*) FROM discussions d CROSS JOIN comments c ON c.discussion = d.row_id WHERE d.collection = ?",
-        );
-        let row = query.bind(collection.to_string()).fetch_one(&self.readers).await;
-        Ok(row.during("counting the comments of a collection")?.get(0))
-    }
-
     /// The newest discussions with open questions for whose collection, or else for whose video, a person answers or which
     /// they edit. With `collection`, all of that collection. The caller checks the rights.
     pub async fn discussions_with_questions(
