@@ -15,7 +15,7 @@ use triton_api::{
 };
 use triton_http::ApiError;
 use triton_metadata::store::{StoreError, Stored};
-use triton_records::{CollectionRecord, RecordKey};
+use triton_records::{CollectionRecord, LikeRecord, RecordKey};
 
 use crate::{
     library::{
@@ -76,25 +76,41 @@ struct Export<'a> {
 
 impl Export<'_> {
     async fn add_records(&mut self, kind: RecordKind, extracts: &[Extract]) -> Result<(), StoreError> {
-        let (person, mut after) = (self.id.to_string(), None);
+        let mut waiting =
+            if kind == RecordKind::Like { self.app.reports.waiting_likes(self.id) } else { BTreeMap::new() };
+        let mut after = None;
         loop {
             let mut records = self.app.store.records_naming(kind, self.id, after.as_ref(), RECORDS_PER_READ).await?;
             for (key, record) in &mut records {
+                if let Some(like) = waiting.remove(key)
+                    && LikeRecord::deserialize(&*record).is_ok_and(|stored| stored.at < like.at)
+                {
+                    *record = json!(like);
+                }
                 complete_hand_in(record);
                 self.count_broadcasts(kind, record).await?;
-                for extract in extracts {
-                    let mut found = items(extract, key, record, &person);
-                    if extract.is_foreign_thread && !found.is_empty() {
-                        found = self.thread(extract, key, record).await?;
-                    }
-                    for item in found {
-                        self.add(extract.file, item).await?;
-                    }
-                }
+                self.add_record(extracts, key, record).await?;
             }
-            let Some((last, _)) = records.into_iter().next_back() else { return Ok(()) };
+            let Some((last, _)) = records.into_iter().next_back() else { break };
             after = Some(last);
         }
+        for (key, like) in waiting {
+            self.add_record(extracts, &key, &json!(like)).await?;
+        }
+        Ok(())
+    }
+
+    async fn add_record(&mut self, extracts: &[Extract], key: &RecordKey, record: &Value) -> Result<(), StoreError> {
+        for extract in extracts {
+            let mut found = items(extract, key, record, &self.id.to_string());
+            if extract.is_foreign_thread && !found.is_empty() {
+                found = self.thread(extract, key, record).await?;
+            }
+            for item in found {
+                self.add(extract.file, item).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Adds the broadcasts that have ended to the shares in a record.

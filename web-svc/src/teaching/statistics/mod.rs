@@ -19,15 +19,15 @@ pub(crate) mod summary;
 mod sweeper;
 pub mod watched;
 
-use std::{ops::Range, sync::Arc};
+use std::{collections::BTreeMap, ops::Range, sync::Arc};
 
 use jiff::{Timestamp, civil::Date, tz::TimeZone};
 use triton_api::{
-    Generation, ProblemType,
+    Generation, ProblemType, UserId,
     rest::statistics::{PlayReport, REPORT_RANGES_MAX},
 };
 use triton_http::ApiError;
-use triton_records::VideoRecord;
+use triton_records::{LikeRecord, RecordKey, VideoRecord};
 
 use self::{allowance::Allowances, pending::Pending};
 pub(crate) use self::{allowance::Reporter, committer::commit_until, counters::Counters, sweeper::Sweeper};
@@ -55,6 +55,11 @@ impl Reports {
         let is_new_viewer = self.allowances.spend(reporter, video.id, &played).await?;
         self.pending.add_counters(video.id, Counters::of_report(video, &played, is_new_viewer, today(now)));
         Ok(())
+    }
+
+    /// The likes and withdrawals of a person that wait for their commit, by their keys.
+    pub(crate) fn waiting_likes(&self, person: UserId) -> BTreeMap<RecordKey, LikeRecord> {
+        self.pending.likes_of(person)
     }
 }
 

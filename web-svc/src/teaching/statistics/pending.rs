@@ -94,6 +94,13 @@ impl Pending {
         sums.likes.get(&(video, person)).or(sums.taken_likes.get(&(video, person))).copied()
     }
 
+    /// All choices of a person that the store may lack, by their keys.
+    pub(super) fn likes_of(&self, person: UserId) -> BTreeMap<RecordKey, LikeRecord> {
+        let sums = self.lock();
+        let own = sums.taken_likes.iter().chain(&sums.likes).filter(|((_, liker), _)| *liker == person);
+        own.map(|(_, like)| (LikeRecord::key(like.video_id, person), *like)).collect()
+    }
+
     /// Removes all sums. Each of them belongs to another record.
     pub(super) fn take(&self) -> VecDeque<Addition> {
         let mut sums = self.lock();

@@ -30,6 +30,7 @@ async fn like_shows_at_once_for_its_person_and_after_one_commit_for_all() {
     assert!(revisions.len() == 1 && revisions[0] > before, "{revisions:?}");
 
     assert_eq!(send(people[0], Method::DELETE, &video, 200).await, json!({"count": 3, "liked": false}));
+    assert_eq!(exported(people[0], "likes.json").await, Value::Null, "the withdrawal waits for its commit");
     school.web.round(Work::Statistics).await;
     assert_eq!(send(people[1], Method::GET, &video, 200).await, json!({"count": 3, "liked": true}));
     assert_eq!(exported(people[0], "likes.json").await, Value::Null);
@@ -56,6 +57,7 @@ async fn likes_go_with_their_person_and_with_their_video() {
     assert_eq!(exported(viewer, "likes.json").await[0]["title"], "Chair");
     // This like still waits for its commit.
     send(&school.editor, Method::PUT, &video, 200).await;
+    assert_eq!(exported(&school.editor, "likes.json").await[0]["title"], "Chair");
     for person in [viewer, &school.editor] {
         remove(&school, person).await;
     }
