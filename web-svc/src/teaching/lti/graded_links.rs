@@ -134,10 +134,12 @@ impl<'a> Watching<'a> {
         }
         let is_other = |grade: &GradeRecord| Some(grade.key(self.person.id)) != self.own;
         if let Some(grade) = self.grades.iter().min_by_key(|grade| (is_other(grade), grade.percent())) {
+            // A broadcast starts at its edge.
+            let recording = self.video.published.as_ref().filter(|_| !self.video.is_on_air());
             progress.counted = Some(CountedShare {
                 platform: platforms::find(self.app, grade.platform).await?.value.name,
                 percent: grade.percent(),
-                resume_ms: self.video.published.as_ref().and_then(|shown| grade.first_gap_ms(shown.duration_ms)),
+                resume_ms: recording.and_then(|shown| grade.first_gap_ms(shown.duration_ms)),
                 only_when_finished: grade.grading.only_when_finished,
             });
         }
