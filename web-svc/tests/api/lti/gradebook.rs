@@ -4,10 +4,16 @@ use std::time::Duration;
 
 use reqwest::Method;
 use serde_json::{Value, json};
+use triton_records::OutboxRecord;
 use triton_testkit::{Dialect, Visit, Work, eventually};
 
 use super::{Campus, LAUNCH, Launched, VIDEOS};
-use crate::{SETTLE_DEADLINE, api::collections::loans::lend, api::statistics::course::view, support::callers::Caller};
+use crate::{
+    SETTLE_DEADLINE,
+    api::collections::loans::lend,
+    api::statistics::course::{text, view},
+    support::{callers::Caller, room::Room},
+};
 
 /// The time for which the grade of somebody who has not finished waits.
 const WATCHING_PAUSE: Duration = Duration::from_secs(61);
@@ -165,4 +171,36 @@ async fn instructor_can_ask_for_a_score_only_at_the_end() {
     assert_eq!(platform.grade(&visit), None);
     graded.watch(&anna, [880, 900]).await;
     assert_eq!(platform.grade(&visit), Some(90.0));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn score_of_a_broadcast_is_sent_after_its_end_without_another_report() {
+    let campus = Campus::start(Dialect::Moodle).await;
+    let teacher = Launched::by(&campus.platform, &Visit::instructor("tom", "bio").picking()).await;
+    let room = Room::of(&campus.people.admin, json!({"title": "Cells"})).await;
+    let new = json!({"title": "Cells", "collection": teacher.course});
+    let video = text(&room.owner.send(Method::POST, "/api/v1/broadcasts", new, 201).await["id"]);
+    let path = format!("{VIDEOS}/{video}");
+    let clip = std::fs::read(room.clip(8, "256:144", "-f mp4 -movflags frag_keyframe+empty_moov")).unwrap();
+    let slice = room.owner.request(Method::PUT, &format!("{path}/slices/0")).body(clip);
+    assert_eq!(slice.send().await.unwrap().status(), 204);
+    room.wait(&path, |video| video["playable"] == true).await;
+    let link = teacher.pick(&campus.platform, json!({"videos": [video], "counts": true})).await.remove(0);
+    let graded = Graded { campus, teacher, video, link };
+
+    let anna = graded.launch(&graded.visit()).await;
+    graded.report(&anna, [0, 9000]).await;
+    let Campus { web, platform, .. } = &graded.campus;
+    let is_postponed = async || {
+        let messages = web.running().store().list::<OutboxRecord>("outbox/", 10).await.unwrap();
+        messages.iter().any(|(_, message)| message.value.not_before > web.clock().now())
+    };
+    eventually(SETTLE_DEADLINE, is_postponed).await;
+    assert!(platform.scores().is_empty());
+
+    room.end(&path).await;
+    room.wait(&path, |video| video["download"].is_string()).await;
+    web.clock().advance(WATCHING_PAUSE);
+    eventually(SETTLE_DEADLINE, async || !platform.scores().is_empty()).await;
+    assert_eq!(platform.scores()[0]["scoreGiven"], 100);
 }

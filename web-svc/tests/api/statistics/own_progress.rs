@@ -130,3 +130,29 @@ async fn late_report_keeps_its_share_after_the_former_file_is_deleted() {
     course.report_first_file(&course.people.viewer, [0, 3000]).await;
     assert_eq!(course.share(&course.people.viewer).await, json!([30, 1, null]));
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn late_report_is_measured_against_the_cut_that_was_played() {
+    let course = Course::with_attendance().await;
+    let (owner, viewer) = (&course.people.owner, &course.people.viewer);
+    let keep = json!({"keep": [{"start_ms": 0, "end_ms": 2000}]});
+    owner.send(Method::PUT, &format!("{}/cuts", course.video), keep, 202).await;
+    let generation = owner.ready(&course.id).await["playback"]["generation"].take();
+    course.report_first_file(&course.people.creator, [0, 2000]).await;
+    assert_eq!(course.share(&course.people.creator).await[0], 20);
+
+    assert!(owner.status(Method::DELETE, &format!("{}/cuts", course.video)).await.is_success());
+    let late = format!("{}/attendance?generation={generation}", course.video);
+    viewer.send(Method::POST, &late, view(&[[0, 2000]]), 204).await;
+    assert_eq!(course.share(viewer).await[0], 100);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn lesson_that_is_withheld_again_is_not_finished_in_any_figure() {
+    let course = Course::with_attendance().await;
+    let (owner, viewer) = (&course.people.owner, &course.people.viewer);
+    course.attend(viewer, &[[0, 10_000]], 204).await;
+    owner.send(Method::PATCH, &course.video, json!({"available_from": "2199-01-01T00:00:00Z"}), 200).await;
+    assert!(course.table().await.ends_with(",0,100\r\n"));
+    assert_eq!(course.progress(viewer).await["completion"]["finished"], 0);
+}

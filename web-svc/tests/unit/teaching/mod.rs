@@ -6,3 +6,4 @@ mod grades;
 mod lti_members;
 mod periods;
 mod scores_column;
+mod watched;

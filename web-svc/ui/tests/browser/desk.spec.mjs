@@ -5,7 +5,7 @@ import { countClicks } from './support/clicks.mjs';
 import { button, heading } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
 import { prepared } from './support/installation.mjs';
-import { expectStart } from './support/playback.mjs';
+import { expectStart, playFromStart, untilLoaded } from './support/playback.mjs';
 import { ADA, ADMIN, WIDTHS } from './support/session.mjs';
 
 const PUPIL = { ...ADA, display_name: 'Ada Lovelace', groups: ['7b'] };
@@ -183,6 +183,38 @@ test('hand-ins get feedback one by one, and play by themselves only after their 
     await expect(card(handIns[1])).toContainText('Winter');
     await expect(card(handIns[1])).not.toContainText(ADMIN.name);
   });
+});
+
+test('hand-ins are no lessons, whether they are hidden or shown', async ({ installation, course, ada, request }) => {
+  const { teacher, page, id, lessons } = course;
+  await teacher.send('PATCH', `/collections/${id}`, { takes_attendance: true });
+  const link = await teacher.send('POST', `/collections/${id}/hand-in-links`, { name: 'Poem' });
+  const video = await handIn(request, link, 'Autumn');
+  for (const lesson of lessons) await ada.send('POST', `/videos/${lesson}/attendance`, { played: [{ start_ms: 0, end_ms: 60_000 }] });
+  await teacher.ready(video);
+
+  await test.step('a hidden hand-in is not counted on the card, and its review is not recorded', async () => {
+    await teacher.visit('/collections');
+    await expect(page.getByRole('listitem').filter({ has: heading(page, 'Biology') })).toContainText('2 videos');
+    await teacher.visit(`/v/${video}`);
+    await untilLoaded(page);
+    await playFromStart(page);
+    await installation.round('commit statistics');
+    await teacher.visit(`/c/${id}?tab=people`);
+    await expect(page.getByRole('row')).toHaveText([/Finished/, /Ada Lovelace.*2 of 2/s]);
+    await teacher.picture('hand-ins-people');
+  });
+
+  for (const released of [false, true]) {
+    await test.step(`the pupil gets her confirmation beside a ${released ? 'shown' : 'hidden'} hand-in`, async () => {
+      await teacher.send('PATCH', `/videos/${video}`, { released });
+      await ada.visit(`/c/${id}`);
+      await expect(ada.page.locator('[data-video]')).toHaveCount(released ? 3 : 2);
+      await expect(ada.page.getByText('2 of 2 finished')).toBeVisible();
+      await expect(ada.page.getByRole('link', { name: 'Print a confirmation' })).toBeVisible();
+    });
+  }
+  await ada.picture('hand-ins-finished');
 });
 
 test('feedback stays private when its hand-in is shown to the class', async ({ course: { teacher, page, id }, request }) => {
