@@ -4,10 +4,10 @@ import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { button } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
-import { expectPlayer, expectProgress, markPlayer, pauseAt, playing, setSpeed, untilLoaded } from './support/playback.mjs';
+import { expectPlayer, expectProgress, markPlayer, pauseAt, play, playFrom, playing, setSpeed, untilLoaded } from './support/playback.mjs';
 import { ALLOW_DEVICES, FAKE_DEVICES, preview, shownId, shrinkDevices } from './support/recording-steps.mjs';
 import { Sender } from './support/sender.mjs';
-import { ADMIN } from './support/session.mjs';
+import { ADA, ADMIN } from './support/session.mjs';
 
 const HLS_JS = createRequire(import.meta.url).resolve('hls.js/dist/hls.min.js');
 /** The player joins 1.5 s before the end of the last segment. Stalls, as on a slow machine, add up to 4 s. */
@@ -18,7 +18,7 @@ const BEHIND_S = 10;
 const test = base.extend({
   /** Starts the server with a port for encoders, and gives an encoder that does not send yet. */
   sender: async ({ installation }, use) => {
-    await installation.withAccounts(ADMIN).startWeb('--rtmp-listen', '127.0.0.1:0');
+    await installation.withAccounts(ADMIN, ADA).startWeb('--rtmp-listen', '127.0.0.1:0');
     const sender = new Sender({ size: '320x180', fps: 10 });
     await use(sender);
     await sender.stop();
@@ -195,6 +195,47 @@ test('a viewer goes back, returns to live, and watches through an interruption a
     await page.reload();
     await expect(page.getByRole('button', { name: 'Watch the recording of' })).toBeVisible();
     await guest.picture('stream-ended');
+  });
+});
+
+test('a pupil who watches a live lesson through an interruption has finished it', async ({ installation, sender, openSession }) => {
+  const teacher = await openSession({ as: ADMIN });
+  const ada = await openSession({ as: ADA });
+  const { page } = ada;
+  const { id } = await teacher.send('POST', '/collections', { title: 'Biology', shared_with: { users: [ADA.name] } });
+  await teacher.send('PATCH', `/collections/${id}`, { takes_attendance: true });
+  const stream = await teacher.send('POST', '/streams', { title: 'Cells', collection: id });
+  const address = `${stream.rtmp_url}/${stream.key}`;
+  sender.start(address);
+  const video = await playableBroadcast(teacher, stream.id);
+  const manifest = new URL((await teacher.send('GET', `/videos/${video}`)).playback.dash, teacher.base).href;
+  const isInGap = async () => (await (await teacher.page.request.get(manifest)).text()).includes('urn:tritontube:gap');
+
+  await test.step('she watches from the beginning to the end', async () => {
+    await ada.visit(`/v/${video}`);
+    await untilLoaded(page);
+    await expect(page.getByRole('note').filter({ hasText: 'Biology' })).toBeVisible();
+    // The first Play goes to the edge.
+    await play(page);
+    await expectProgress(page, 0.1);
+    await pauseAt(page, 0);
+    // At normal speed, a stall on a busy machine would make the player jump to the edge.
+    await page.evaluate(() => void (window.triton.video.defaultPlaybackRate = 0.99));
+    await playFrom(page, 0);
+    await sender.stop();
+    await expect.poll(isInGap).toBe(true);
+    sender.start(address);
+    await expect.poll(isInGap).toBe(false);
+    await teacher.send('POST', `/videos/${video}/end`, {});
+    await expect(page.getByText('Finished', { exact: true })).toBeVisible();
+    await ada.picture('live-lesson-finished');
+  });
+
+  await test.step('the teacher sees the same', async () => {
+    await installation.round('commit statistics');
+    await teacher.visit(`/c/${id}?tab=people`);
+    await expect(teacher.page.getByRole('row').filter({ hasText: ADA.name })).toContainText('1 of 1');
+    await teacher.picture('live-lesson-people');
   });
 });
 
