@@ -20,7 +20,8 @@
   import { readsComments } from '../../library/comments/readers';
   import type { Tab } from './panel/SidePanel.svelte';
   import { takePrepared } from './prepare';
-  import { keepPosition, storePosition } from '../../video/details/resume';
+  import { keepPosition } from '../../video/details/keep-position';
+  import { storePosition } from '../../video/details/resume';
   import { linkedStart_s } from '../../video/details/resume-point';
   import { isPortrait, startsByItself, THEATRE } from './first-look';
   import NoVideo from './NoVideo.svelte';
