@@ -92,6 +92,7 @@ test('the next video comes after a countdown, which can be cancelled and waits f
   await page.clock.install();
   await page.setViewportSize({ width: 1280, height: 480 });
   await open('?t=400');
+  await page.keyboard.press('0');
   await button(page, 'Next video').waitFor({ state: 'attached' });
   expect((await playing(page)).time_s, 'a time after the end leads to the beginning').toBe(0);
 
@@ -105,8 +106,16 @@ test('the next video comes after a countdown, which can be cancelled and waits f
   await expect(page).toHaveURL(`${session.base}/v/${id}?t=400`);
   await page.evaluate(() => scrollTo(0, 0));
   await session.screenshot('countdown');
+  const element = await media(page).elementHandle();
   await page.clock.runFor(5_000);
   await expect(heading(page, 'Snow')).toBeVisible();
+
+  await test.step('it plays with sound in the same element, because iPhones allow sound for each element', async () => {
+    await untilLoaded(page);
+    expect(await expectStart(page, 'the next video')).toMatchObject({ muted: false });
+    expect(await media(page).evaluate((now, former) => now === former, element)).toBe(true);
+    expect(await media(page).evaluate(({ played }) => played.start(0))).toBeLessThan(1);
+  });
 });
 
 test('picture in picture takes the next video while the viewer browses, and ends with the player', async ({ series }) => {
@@ -144,8 +153,11 @@ test('keys change the speed, step through frames and open the next video', async
   await page.keyboard.press('Space');
   await expectPlayer(page, 'from the beginning', (now) => !now.paused && now.time_s < 5 && !now.fullScreen);
   await button(page, 'Next video').waitFor({ state: 'attached' });
+  await loop(page);
   await page.keyboard.press('Shift+N');
   await expect(heading(page, 'Snow')).toBeVisible();
+  await expect(media(page)).toHaveJSProperty('loop', false);
+  await expect(media(page)).toHaveJSProperty('playbackRate', 1.25);
 });
 
 test('holding doubles the speed, Loop repeats, and a quality outlasts a reload', async ({ viewer: { page, openFromList } }) => {

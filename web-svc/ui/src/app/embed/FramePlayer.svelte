@@ -51,10 +51,12 @@
     if (failure) receiver?.emit('error', ERRORS[failure.kind]);
   });
 
-  function followLoading(element: HTMLMediaElement): void {
+  function followLoading(element: HTMLMediaElement): () => void {
     isLoaded = element.readyState > 0;
-    element.addEventListener('loadedmetadata', () => (isLoaded = true));
-    element.addEventListener('emptied', () => (isLoaded = false));
+    const stop = new AbortController();
+    element.addEventListener('loadedmetadata', () => (isLoaded = true), stop);
+    element.addEventListener('emptied', () => (isLoaded = false), stop);
+    return () => stop.abort();
   }
 
   /** The next video of a collection gets the sound of this one, unless only the browser has muted it. */

@@ -6,7 +6,6 @@
   import Icon from '../../components/Icon.svelte';
   import AttendanceNote from '../../library/statistics/attendance/AttendanceNote.svelte';
   import { m } from '../../paraglide/messages';
-  import { closePictureInPicture } from '../../video/player/device/picture-in-picture';
   import type { PlayerState } from '../../video/player/player-state.svelte';
   import { openVideo } from './open-video.svelte';
 
@@ -22,7 +21,7 @@
   const upNext = import('./panel/UpNext.svelte').catch(() => null);
 
   function close(): void {
-    if (player.media) closePictureInPicture(player.media);
+    if (document.pictureInPictureElement) void document.exitPictureInPicture().catch(() => undefined);
     openVideo.close();
   }
 </script>

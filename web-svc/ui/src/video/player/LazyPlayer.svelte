@@ -6,6 +6,7 @@
   import type { PreparedPlayer } from './engine';
   import { PlayerState } from './player-state.svelte';
   import { takeFirstPlayer } from './start/first-player';
+  import { enginesClosed } from './start/media-element';
 
   interface Props {
     video: Video;
@@ -46,7 +47,10 @@
   }: Props = $props();
 
   // Most of the page's weight is the player, so it loads while people see the poster.
-  const playerModule = import('./Player.svelte');
+  const playerModule = import('./Player.svelte').then(async (code) => {
+    await enginesClosed();
+    return code;
+  });
   const first = untrack(() => takeFirstPlayer(playback, start_s));
   let stage: HTMLElement | undefined = $state();
 

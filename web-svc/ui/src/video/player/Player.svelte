@@ -20,7 +20,6 @@
   import LockScreen from './device/LockScreen.svelte';
   import { hideControlsOnTap } from './device/paused-taps';
   import { rememberedQuality, rememberQuality } from './device/picked-quality';
-  import { inheritPictureInPicture } from './device/picture-in-picture';
   import { neighbourSpeed, rememberSpeed, setSpeed } from './device/speed';
   import { revealWhenTurned } from './device/turned-phone';
   import { editionOf } from './edition';
@@ -31,7 +30,7 @@
   import type { PlayerState } from './player-state.svelte';
   import PlayerError from './PlayerError.svelte';
   import type { FirstPlayer } from './start/first-player';
-  import { beginsSilenced, createMedia } from './start/media-element';
+  import { beginsSilenced, takeMedia } from './start/media-element';
   import TextTracks from './TextTracks.svelte';
   import ViewingAids from './ViewingAids.svelte';
 
@@ -62,6 +61,8 @@
   const WAIT_STEP_S = 10;
   /** Drawing the controls would delay the first picture, so they wait for it, but at most this long. */
   const CONTROLS_WAIT_MS = 700;
+  /** The picture-in-picture window waits this long for the next video. */
+  const NEXT_VIDEO_MS = 3_000;
   /**
    * Media Chrome hides everything over the picture after a while, except elements with this attribute. Svelte's types know it
    * only for elements of Media Chrome, so others get it from here.
@@ -108,7 +109,8 @@
   });
 
   onMount(() => {
-    const element = first?.media ?? createMedia(video);
+    const element = first?.media ?? takeMedia(video);
+    if (!first) forgetFormerVideo(element);
     loader.silenced = first && !first.options.waitsForPage ? first.isSilenced : beginsSilenced(video, autoplay);
     if (!first || first.options.waitsForPage) element.muted ||= loader.silenced;
     element.oncanplay = () => (loader.failure = null);
@@ -116,7 +118,10 @@
     controller?.prepend(element);
     media = element;
     const tracks = mount(TextTracks, { target: element, props: { shown: () => ({ video, playback }), loader, onMissing } });
-    return () => void unmount(tracks);
+    return () => {
+      void unmount(tracks);
+      setTimeout(closeUnusedPictureInPicture, NEXT_VIDEO_MS);
+    };
   });
 
   /** A cancelled countdown stays so until the video plays again. */
@@ -148,7 +153,6 @@
   $effect(() => (controller && media && player.hasPicture ? hideControlsOnTap(controller, media) : undefined));
   $effect(() => (embeddedFrom || player.isSmall ? undefined : revealWhenTurned(stage)));
   $effect(() => (media && !isLive ? speedUpWhileHeld(stage, media, showHold) : undefined));
-  $effect(() => (media ? inheritPictureInPicture(media) : undefined));
 
   // A broadcast and a video that is still being encoded need the automatic choice to keep up.
   $effect(() => {
@@ -168,6 +172,20 @@
     void loader.hasOwnTracks;
     void tick().then(() => captionChoice.offer(offered));
   });
+
+  function forgetFormerVideo(element: HTMLVideoElement): void {
+    element.pause();
+    element.load();
+    element.loop = false;
+    element.onratechange = null;
+    element.removeAttribute('poster');
+    // Browsers cannot remove the track of live captions.
+    for (const track of element.textTracks) track.mode = 'disabled';
+  }
+
+  function closeUnusedPictureInPicture(): void {
+    if (document.pictureInPictureElement?.isConnected === false) void document.exitPictureInPicture().catch(() => undefined);
+  }
 
   function onKeyDown(event: KeyboardEvent): void {
     if (event.defaultPrevented || !singleKeys.allow(event) || isForFocusedControl(event)) return;

@@ -15,6 +15,7 @@ import { configureLive, LIVE_TYPE, type LiveHints } from './live/live-manifest';
 import { loadSegmentsFrom, noteCacheFailure, throughCache } from './network/media-cache';
 import { recoverFromOutages } from './network/weak-line';
 import { keepInitSegments } from './browsers/webkit-on-linux';
+import { noteClosingEngine } from './start/media-element';
 
 export interface EngineEvents {
   /** The tracks, or the one being played, have changed. */
@@ -209,12 +210,14 @@ export class Engine {
   }
 
   async close(): Promise<void> {
+    if (this.#closed.signal.aborted) return;
     this.#closed.abort();
     forgetFirstFiles();
     this.#early?.close();
     this.#endAirPlay?.();
-    await this.player?.destroy();
-    this.#media.removeAttribute('src');
+    const closed = Promise.resolve(this.player?.destroy()).then(() => this.#media.removeAttribute('src'));
+    noteClosingEngine(closed);
+    await closed;
   }
 
   /** Shaka does not know where the early video stands in for its choice, so the picture tells the active quality then. */
@@ -263,13 +266,16 @@ export class Engine {
     const media = this.#media;
     // The browser does not say how much exists. While a video grows, a missing part is the likeliest reason to wait.
     this.#made_s = complete ? Infinity : 0;
-    media.onerror = () => void this.#onNativeError(hls);
-    media.onloadedmetadata = () => {
-      if (start_s > 0 || (live && start_s === 0)) media.currentTime = start_s;
-    };
-    media.ontimeupdate = media.onprogress = () => {
+    const on = (name: string, listener: () => void): void => media.addEventListener(name, listener, { signal: this.#closed.signal });
+    const reportEdge = (): void => {
       if (live && media.seekable.length > 0) this.#events.onListed(media.seekable.end(media.seekable.length - 1));
     };
+    on('error', () => void this.#onNativeError(hls));
+    on('loadedmetadata', () => {
+      if (start_s > 0 || (live && start_s === 0)) media.currentTime = start_s;
+    });
+    on('timeupdate', reportEdge);
+    on('progress', reportEdge);
     media.src = throughCache(hls, media_url);
     if (play) void this.#play();
   }

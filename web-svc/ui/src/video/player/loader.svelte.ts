@@ -120,6 +120,7 @@ export class Loader {
     media.addEventListener('loadedmetadata', this.#leaveQueue);
     return () => {
       isOver = true;
+      media.removeEventListener('loadedmetadata', this.#leaveQueue);
       overload.isQueued = false;
       clearTimeout(this.#rejoin);
       const last = this.#engine;

@@ -74,7 +74,10 @@ export class PlayerState {
     const { media } = this;
     if (!media) return;
     this.#chosen = { start_s: time_s, end_s };
-    const jump = (): void => void (media.currentTime = time_s);
+    const jump = (): void => {
+      // The element may have gone on to another video.
+      if (this.media) media.currentTime = time_s;
+    };
     if (media.readyState > 0) jump();
     else media.addEventListener('loadedmetadata', jump, { once: true });
     void media.play().catch(() => undefined);

@@ -86,9 +86,11 @@ test('a collection repeats its list, and keeps the sound', async ({ installation
   // A click on the website does not count as one in the frame.
   await preventAutoplay(session);
   await website.embed(session, `c/${id}?loop=1&end=1`);
+  const element = await website.video.elementHandle();
   await website.call('setVolume', 30);
   await website.call('play');
   await website.until('play', 2);
+  expect(await website.video.evaluate((now, first) => now === first, element), 'one element plays all videos').toBe(true);
   expect(await website.get('getMuted')).toBe(false);
   await website.call('mute');
   await website.until('play', 3);

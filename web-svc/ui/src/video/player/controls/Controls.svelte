@@ -45,7 +45,7 @@
   let menuOpen = $state(false);
   // iPhones do not have this property.
   let isFullScreen = $state(Boolean(document.fullscreenElement));
-  let isPip = $state(false);
+  let isPip = $state(Boolean(document.pictureInPictureElement));
   let hasAirPlay = $state(false);
   const isPaused = $derived(!player.isPlaying);
 

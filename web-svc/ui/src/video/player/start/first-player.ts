@@ -4,7 +4,7 @@ import { isEncoded, thumbnailUrl, type Playback, type Video } from '../../../api
 import type { Engine, EngineEvents } from '../engine';
 import { startLead_s } from '../live/delay';
 import { forgetFirstFiles, requestFirstFiles } from '../network/first-files';
-import { beginsSilenced, createMedia } from './media-element';
+import { beginsSilenced, takeMedia } from './media-element';
 
 /** After this time, a video that nobody has seen yet may have changed. */
 const UNSEEN_MS = 30_000;
@@ -60,7 +60,7 @@ export class FirstPlayer {
   readonly media: HTMLVideoElement;
   /** Resolves when the line is free for the page's files. */
   readonly requested: Promise<unknown>;
-  /** Null if its code has not arrived. */
+  /** Null if its code has not arrived in time. */
   readonly engine: Promise<Engine | null>;
   /** The time at which the video was asked to play by itself. */
   readonly autoplay_ms: number | null;
@@ -82,7 +82,7 @@ export class FirstPlayer {
     this.options = options;
     this.autoplay_ms = plays ? performance.now() : null;
     this.isSilenced = beginsSilenced(video, plays) && !options.muted;
-    this.media = createMedia(video);
+    this.media = takeMedia(video);
     this.media.muted ||= this.isSilenced || options.muted;
     if (place) this.#show(place);
 
@@ -94,9 +94,11 @@ export class FirstPlayer {
     this.engine = files
       .then(() => import('../engine'))
       .then(({ Engine }) => {
+        // Another video may have the element by now.
+        if (this.#isClosed) return null;
         const engine = new Engine(this.media, null, this.#relay());
         const usualStart_s = source.live ? -startLead_s(Boolean(source.media_url)) : 0;
-        if (!this.#isClosed) void engine.load({ ...source, start_s: start_s ?? usualStart_s }, plays);
+        void engine.load({ ...source, start_s: start_s ?? usualStart_s }, plays);
         return engine;
       })
       .catch(() => null);
