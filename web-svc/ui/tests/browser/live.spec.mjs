@@ -4,7 +4,18 @@ import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { button } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
-import { expectPlayer, expectProgress, markPlayer, pauseAt, play, playFrom, playing, setSpeed, untilLoaded } from './support/playback.mjs';
+import {
+  countOnlyRealClicks,
+  expectPlayer,
+  expectProgress,
+  markPlayer,
+  pauseAt,
+  play,
+  playFrom,
+  playing,
+  setSpeed,
+  untilLoaded,
+} from './support/playback.mjs';
 import { ALLOW_DEVICES, FAKE_DEVICES, preview, shownId, shrinkDevices } from './support/recording-steps.mjs';
 import { Sender } from './support/sender.mjs';
 import { ADA, ADMIN } from './support/session.mjs';
@@ -277,6 +288,11 @@ test('people broadcast from the browser, with and without a stream', async ({ se
     await guest.visit(`/embed/${id}?autoplay=1`);
     await untilLoaded(guest.page);
     await expectProgress(guest.page, 0.5);
+    await countOnlyRealClicks(guest.page);
+    await guest.visit(`/v/${id}`);
+    await untilLoaded(guest.page);
+    expect(await expectProgress(guest.page, 0.5), 'its link plays without a click').toMatchObject({ muted: true });
+    await guest.picture('live-link');
     await owner.picture('record-live');
     await owner.send('POST', `/videos/${id}/end`);
     await expect(page.getByText('Somebody has ended the live video')).toBeVisible();

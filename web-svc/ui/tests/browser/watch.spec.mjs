@@ -115,6 +115,8 @@ test('a video continues in another browser, and can start over', async ({ viewer
 
   const { time_s } = await test.step('a pause saves the position', async () => {
     await open('?t=8');
+    await expect(page.locator('.big-play')).toBeVisible();
+    await session.picture('watch-linked-time');
     const saved = page.waitForResponse((answer) => answer.url().includes('/position?generation='));
     await Promise.all([pauseAfter(page, 8.5), page.keyboard.press('k')]);
     expect((await saved).status()).toBe(204);

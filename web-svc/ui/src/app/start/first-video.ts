@@ -49,7 +49,7 @@ async function start(loading: Promise<Video | null>, route: Route, placeNow: () 
   const video = await loading;
   if (!video?.playback || !isPlayable(video) || video.deleted_at) return null;
   const start_s = await startOf(video, route);
-  const autoplay = route.page === 'watch' ? startsByItself(route.comment) : 'autoplay' in route && route.autoplay;
+  const autoplay = playsAtOnce(video, route);
   const place = placeNow();
   return startFirstPlayer({
     video,
@@ -61,6 +61,12 @@ async function start(loading: Promise<Video | null>, route: Route, placeNow: () 
     waitsForPage: !place || (autoplay && attendanceOf(video) !== null),
     place: place ? placeFor(video, place) : null,
   });
+}
+
+function playsAtOnce(video: Video, route: Route): boolean {
+  // A paused broadcast would fall behind. Embedded players leave the choice to their website.
+  if (video.live && (route.page === 'watch' || route.page === 'guest')) return true;
+  return route.page === 'watch' ? startsByItself(route.comment) : 'autoplay' in route && route.autoplay;
 }
 
 async function startOf(video: Video, route: Route): Promise<number | undefined> {

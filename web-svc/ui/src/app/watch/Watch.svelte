@@ -218,7 +218,7 @@
           {video}
           playback={video.playback}
           start_s={start_s === undefined ? resume_s || undefined : linkedStart_s(video, start_s)}
-          {autoplay}
+          autoplay={autoplay || Boolean(video.live)}
           {player}
           prepared={prepared?.player}
           {inTheatre}

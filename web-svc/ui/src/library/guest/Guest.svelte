@@ -38,7 +38,7 @@
     {#if !video}
       <div class="ghost" role="status"><span class="visually-hidden">{m.guest_loading()}</span></div>
     {:else if isPlayable(video) && video.playback}
-      <LazyPlayer {video} playback={video.playback} start_s={start_s && linkedStart_s(video, start_s)} {player} onMissing={() => guest.renew()} />
+      <LazyPlayer {video} playback={video.playback} start_s={start_s && linkedStart_s(video, start_s)} autoplay={Boolean(video.live)} {player} onMissing={() => guest.renew()} />
     {:else}
       <Pending {video} onRetry={() => guest.load()} />
     {/if}

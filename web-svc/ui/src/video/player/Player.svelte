@@ -302,7 +302,7 @@
       <a href={embeddedFrom} target="_blank" rel="noopener">{video.title || m.shell_untitled()}</a>
     </div>
   {/if}
-  {#if player.hasPicture || !player.paused}
+  {#if player.hasPlayed || !player.paused}
     <media-loading-indicator slot="centered-chrome" noautohide {@attach spinOnlyWhileLoading}></media-loading-indicator>
   {:else}
     <button class="big-play" slot="centered-chrome" type="button" aria-label={m.player_play()} onclick={() => act({ do: 'toggle-play' })}>
@@ -397,7 +397,7 @@
   }
 
   /* Screen readers and the keyboard still reach hidden controls. Pages mark their own buttons on the picture with `.over-picture`. */
-  :global([data-bare] > :is(.controls, .title, .unmute)),
+  :global([data-bare] > :is(.controls, .title, .unmute, .big-play)),
   :global([data-bare] > :is(.controls, .title) *),
   :global(.stage:has([data-bare]) ~ .over-picture) {
     opacity: 0;

@@ -33,6 +33,7 @@ export class PlayerState {
   hasData: boolean = $state(false);
   /** A picture of the video has replaced the poster. */
   hasPicture: boolean = $state(false);
+  hasPlayed: boolean = $state(false);
   /** More than the first moments of the video have arrived. */
   hasReserve: boolean = $state(false);
   /** The moments that have comments. */
@@ -94,6 +95,7 @@ export class PlayerState {
     this.rate = media.playbackRate || this.rate;
     this.hasData ||= media.readyState >= media.HAVE_CURRENT_DATA;
     this.hasReserve ||= media.ended || (media.buffered.length > 0 && media.buffered.end(0) - media.buffered.start(0) > RESERVE_S);
+    this.hasPlayed ||= isPlaying;
     this.hasPicture ||= isPlaying || (media.readyState >= media.HAVE_CURRENT_DATA && media.currentTime > 0);
   }
 }
