@@ -3,6 +3,7 @@
 import { button, heading } from './support/everyday-steps.mjs';
 import { expect } from './support/fixtures.mjs';
 import {
+  expectJump,
   expectPlayer,
   expectProgress,
   expectStart,
@@ -11,6 +12,8 @@ import {
   pauseAt,
   playFrom,
   playing,
+  seekTo,
+  setSpeed,
   untilLoaded,
 } from './support/playback.mjs';
 import { WIDTHS } from './support/session.mjs';
@@ -66,6 +69,45 @@ test('a video plays on in a corner, returns to its page, and can be closed', asy
   await expect(page.locator('video')).toHaveCount(0);
 });
 
+test('a link to a time jumps there with each click, and no return or reload does', async ({ viewer }) => {
+  const { id, session, page, link, openFromList } = viewer;
+  const title = small(page).getByRole('link', { name: 'Back to “The water cycle”' });
+  const leave = () => page.goBack().then(() => expect(title).toBeVisible());
+  await session.send('PUT', `/videos/${id}/position`, { position_ms: 3_000 });
+  await openFromList();
+  await expectStart(page, 'playing');
+  await setSpeed(page, 0.1);
+
+  await test.step('the note about the saved position shows only once', async () => {
+    await expect(button(page, 'Start over')).toBeVisible();
+    await leave();
+    await title.click();
+    await expect(heading(page, 'The water cycle')).toBeVisible();
+    await expect(button(page, 'Start over')).toHaveCount(0);
+  });
+
+  for (const click of ['first', 'second']) {
+    await test.step(`the ${click} click jumps`, async () => {
+      await leave();
+      // Like a hit of the search.
+      await link.evaluate((anchor) => (anchor.search = '?t=8'));
+      await expectJump(page, () => link.click(), 8);
+      await seekTo(page, 12);
+    });
+  }
+
+  await test.step('the history and a reload keep the position', async () => {
+    await leave();
+    await page.goForward();
+    await expect(small(page)).toHaveCount(0);
+    expect((await playing(page)).time_s).toBeGreaterThanOrEqual(12);
+    await Promise.all([page.waitForResponse(/\/position\?/), page.keyboard.press('k')]);
+    await page.reload();
+    await untilLoaded(page);
+    await expectPlayer(page, 'the place of the pause', (now) => now.time_s >= 12);
+  });
+});
+
 test('a paused video does not follow to the next page', async ({ viewer: { page, open } }) => {
   await open();
   await goHome(page);
@@ -103,7 +145,7 @@ test('the next video comes after a countdown, which can be cancelled and waits f
   await expect(button(page, 'Play now')).toBeVisible();
   await page.evaluate(() => scrollTo(0, 200));
   await page.clock.runFor(10_000);
-  await expect(page).toHaveURL(`${session.base}/v/${id}?t=400`);
+  await expect(page).toHaveURL(`${session.base}/v/${id}`);
   await page.evaluate(() => scrollTo(0, 0));
   await session.screenshot('countdown');
   const element = await media(page).elementHandle();

@@ -6,6 +6,7 @@
   import Icon from '../../components/Icon.svelte';
   import AttendanceNote from '../../library/statistics/attendance/AttendanceNote.svelte';
   import { m } from '../../paraglide/messages';
+  import { watchPath } from '../../utilities/routing/route';
   import type { PlayerState } from '../../video/player/player-state.svelte';
   import { openVideo } from './open-video.svelte';
 
@@ -27,7 +28,10 @@
 </script>
 
 <div class="bar" data-list={openVideo.page?.list}>
-  <a href={openVideo.page?.address} aria-label={m.watch_small_open({ title: video.title || m.shell_untitled() })}>
+  <a
+    href={watchPath(video.id, undefined, openVideo.page?.route.q, collection)}
+    aria-label={m.watch_small_open({ title: video.title || m.shell_untitled() })}
+  >
     {video.title || m.shell_untitled()}
   </a>
   <button class="icon-button" type="button" aria-label={m.watch_small_close()} onclick={close}><Icon icon={X} /></button>

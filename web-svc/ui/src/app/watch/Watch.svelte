@@ -87,7 +87,8 @@
   let isOwnHandIn = $state(false);
   const goneTitle = $derived(isOwnHandIn ? m.comments_kept_title() : m.watch_gone());
   let side: HTMLElement | undefined = $state();
-  let asked_s = untrack(() => start_s);
+  let shownEntry = untrack(() => openVideo.page?.entry);
+  let showsResumeNote = $state(untrack(() => start_s === undefined));
 
   onMount(() => {
     void watched.load();
@@ -106,11 +107,11 @@
     if (video && isWaitingHandIn(video)) isForFeedback = true;
   });
 
-  // A link to another time of the same video changes only the address. If the back button leads to one without a time, the video
-  // plays on.
+  // Each click on a link to a time of this video makes a new entry. The back button returns from the small player without a jump.
   $effect(() => {
-    if (start_s !== undefined && start_s !== asked_s) player.playFrom(untrack(() => (video ? linkedStart_s(video, start_s) : start_s)));
-    asked_s = start_s;
+    const entry = openVideo.page?.entry;
+    if (start_s !== undefined && entry !== shownEntry) player.playFrom(untrack(() => (video ? linkedStart_s(video, start_s) : start_s)));
+    shownEntry = entry;
   });
 
   $effect(() => {
@@ -120,6 +121,7 @@
 
   $effect(() => {
     player.isSmall = isSmall;
+    if (isSmall) showsResumeNote = false;
     // The small player has no room for an explanation.
     if (isSmall && (watched.gone || watched.error || (video && !isPlayable(video)))) openVideo.close();
   });
@@ -149,6 +151,14 @@
 
   function save(position_s: number, generation?: number): void {
     if (watched.video) storePosition(watched.video, session.user !== null, position_s, generation);
+    if (player.media?.paused && navigation.route === openVideo.page?.route) forgetLinkedTime();
+  }
+
+  /** A reload then continues at the saved position. */
+  function forgetLinkedTime(): void {
+    const address = new URL(location.href);
+    address.searchParams.delete('t');
+    history.replaceState(history.state, '', address);
   }
 
   function toggleTheatre(): void {
@@ -226,7 +236,7 @@
           onChapters={showChapters}
           onMissing={() => watched.renew()}
         />
-        {#if start_s === undefined && resume_s > 0 && !isSmall}<ResumeNote {player} from_s={resume_s} />{/if}
+        {#if showsResumeNote && start_s === undefined && resume_s > 0}<ResumeNote {player} from_s={resume_s} />{/if}
       {:else}
         {#await loadOrExplain(() => import('../../video/status/Pending.svelte'))}
           <div class="room"></div>

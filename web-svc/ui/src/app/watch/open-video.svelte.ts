@@ -32,8 +32,8 @@ interface Opened {
   route: WatchRoute;
   /** The page is created anew when this changes. */
   key: string;
-  /** With its query. */
-  address: string;
+  /** The id of its entry in the browser's history. */
+  entry: string | undefined;
   /** The address of the list from which it was opened. */
   list: string | undefined;
 }
@@ -48,9 +48,9 @@ class OpenVideo {
   follow(route: Route, Page: Component<Route>): void {
     if (route.page === 'watch') {
       // The history keeps the list, so it survives a reload, but is no part of a link that somebody passes on.
-      const list = (history.state as { list?: string } | null)?.list;
+      const { id: entry, list } = (history.state ?? {}) as { id?: string; list?: string };
       const isSame = this.page?.route.id === route.id && (!this.isSmall || this.page.route.collection === route.collection);
-      this.page = { Page, route, key: isSame && this.page ? this.page.key : keyOf(route), address: navigation.path, list };
+      this.page = { Page, route, key: isSame && this.page ? this.page.key : keyOf(route), entry, list };
       this.isSmall = false;
     } else if (this.page && KEEP_PLAYING.includes(route.page) && (this.isSmall || this.playsOn?.())) {
       this.isSmall = true;
@@ -63,7 +63,7 @@ class OpenVideo {
   goOn(address: string, list: string | undefined): void {
     const { pathname, search } = new URL(address, location.origin);
     const route = parseRoute(pathname, search);
-    if (this.page && this.isSmall && route.page === 'watch') this.page = { ...this.page, route, key: keyOf(route), address, list };
+    if (this.page && this.isSmall && route.page === 'watch') this.page = { ...this.page, route, key: keyOf(route), list };
     else navigation.go(address, list);
   }
 
