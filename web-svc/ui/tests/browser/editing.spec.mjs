@@ -135,6 +135,9 @@ test('saved cuts reach the viewers, and survive a replaced file', async ({ insta
   await viewer.route(/00[3-9]\.m4s/, (route) => released.then(() => route.continue()));
   await viewer.goto(`${session.base}/embed/${id}?t=3.02`);
   await expectFrame(viewer, 75);
+  const paused = await session.context.newPage();
+  await paused.goto(`${session.base}/embed/${id}?t=3.02`);
+  await paused.waitForFunction(() => window.triton?.video.buffered.length && window.triton.video.buffered.end(0) > 11);
 
   await test.step('leaving asks first, and saving cuts the video and its captions', async () => {
     await page.bringToFront();
@@ -156,6 +159,13 @@ test('saved cuts reach the viewers, and survive a replaced file', async ({ insta
     await expect.poll(() => viewer.locator('video').evaluate((media) => media.duration)).toBeLessThan(7);
     await expectFrame(viewer, 75);
     await viewer.close();
+  });
+
+  await test.step('a player with the whole uncut video in its buffer changes over when it resumes', async () => {
+    await paused.bringToFront();
+    await paused.locator('.big-play').click();
+    await expect.poll(() => paused.locator('video').evaluate((media) => media.duration)).toBeLessThan(7);
+    await paused.close();
   });
 
   await test.step('the editor opens with the saved cuts', async () => {

@@ -26,7 +26,7 @@
     onTheatre?(): void;
     /** Shows the list of chapters. */
     onChapters?: (() => void) | null;
-    /** Asks for new media addresses after the server stopped knowing the old ones. Returns false if there are none. */
+    /** Asks for the video again, after a pause or after its media addresses have expired. Returns false if there are none. */
     onMissing(): Promise<boolean>;
     /** Runs when the video has played to its end. */
     onEnded?(): void;

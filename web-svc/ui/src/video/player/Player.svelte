@@ -22,7 +22,7 @@
   import { rememberedQuality, rememberQuality } from './device/picked-quality';
   import { neighbourSpeed, rememberSpeed, setSpeed } from './device/speed';
   import { revealWhenTurned } from './device/turned-phone';
-  import { editionOf } from './edition';
+  import { editionOf, renewAfterPauses } from './edition';
   import type { PreparedPlayer } from './engine';
   import { Loader } from './loader.svelte';
   import { playerLanguage, spinOnlyWhileLoading } from './media-chrome';
@@ -83,6 +83,8 @@
   // svelte-ignore state_referenced_locally
   const wasLive = Boolean(video.live);
   // svelte-ignore state_referenced_locally
+  const startsByItself = autoplay;
+  // svelte-ignore state_referenced_locally
   const loader = new Loader({
     start_s,
     autoplay,
@@ -137,6 +139,7 @@
     const edition = editionOf(video, wasLive);
     untrack(() => loader.followEdition(edition));
   });
+  $effect(() => (media && !isLive ? renewAfterPauses(media, startsByItself, () => onMissing()) : undefined));
   $effect(() => (media ? loader.followWaiting(media) : undefined));
   $effect(() => (media && isLive ? loader.edge.attach(media) : undefined));
   $effect(() => (media ? captionChoice.attach(media) : undefined));

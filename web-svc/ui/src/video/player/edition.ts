@@ -15,6 +15,8 @@ export interface Edition {
 const EVERYTHING = [{ start_ms: 0, end_ms: Number.MAX_SAFE_INTEGER }];
 /** Players do not start at the very end. */
 const LAST_MS = 1_000;
+/** No cut is made within a shorter pause. */
+const PAUSE_MIN_MS = 2_000;
 
 /** The final encoding of a broadcast has a slightly different length, which is no reason to interrupt the live one. */
 export function editionOf(video: Video, wasLive = false): Edition {
@@ -29,6 +31,15 @@ export function differs(loaded: Edition, latest: Edition): boolean {
   if (loaded.duration_ms === null || latest.duration_ms === null || latest.keep === null) return false;
   if (latest.isSoundMended !== undefined && loaded.isSoundMended === !latest.isSoundMended) return true;
   return loaded.duration_ms !== latest.duration_ms || (loaded.keep !== null && JSON.stringify(loaded.keep) !== JSON.stringify(latest.keep));
+}
+
+/** Calls `renew` when playback resumes, because the buffer may have a part that was removed meanwhile. Returns a function that stops this. */
+export function renewAfterPauses(media: HTMLMediaElement, autoplay: boolean, renew: () => unknown): () => void {
+  const stop = new AbortController();
+  let paused_ms = autoplay ? Infinity : performance.now();
+  media.addEventListener('pause', () => (paused_ms = performance.now()), stop);
+  media.addEventListener('play', () => performance.now() - paused_ms > PAUSE_MIN_MS && renew(), stop);
+  return () => stop.abort();
 }
 
 /** A moment that has been removed becomes the place of its cut. */
