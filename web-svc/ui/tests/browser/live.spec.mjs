@@ -298,6 +298,18 @@ test('people broadcast from the browser, with and without a stream', async ({ se
     await expect(page.getByText('Somebody has ended the live video')).toBeVisible();
     await expect(button(page, 'Save as a file')).toBeVisible();
   });
+
+  await test.step('a reload ends a broadcast, and the page leads to its recording', async () => {
+    page.on('dialog', (dialog) => void dialog.accept());
+    await owner.visit(`/record?stream=${stream.id}`);
+    await button(page, 'Go live').click();
+    const id = await playableBroadcast(owner, stream.id);
+    await page.reload();
+    await expect(page.getByText('Your live video ended when you reloaded')).toBeVisible();
+    await expect(page.getByRole('link', { name: 'Watch', exact: true })).toHaveAttribute('href', `/v/${id}`);
+    await expect.poll(async () => (await owner.send('GET', `/videos/${id}`)).live).toBeFalsy();
+    await owner.picture('record-reloaded');
+  });
 });
 
 /** Gives this person a stream with a guest link. */

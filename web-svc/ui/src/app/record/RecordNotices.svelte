@@ -10,7 +10,8 @@
   import { loginPath, watchPath } from '../../utilities/routing/route';
   import { session } from '../../api/session.svelte';
   import { m } from '../../paraglide/messages';
-  import { recorder } from './recorder.svelte';
+  import { keepInTab, readInTab } from '../../site/lti/tab-storage';
+  import { LEFT_BROADCAST_KEY, recorder } from './recorder.svelte';
   import { BYTES_PER_MS_MAX } from './recording.svelte';
 
   /** The page mentions the person's space if it may not last this long. */
@@ -19,6 +20,9 @@
   const BACKLOG_WARNING_MS = 15_000;
   /** Some browsers record without an error, but deliver no data. The others have delivered two pieces by this time. */
   const NO_DATA_WARNING_MS = 7_000;
+
+  const leftBroadcast = readInTab(LEFT_BROADCAST_KEY);
+  keepInTab(LEFT_BROADCAST_KEY, null);
 
   const { recording } = $derived(recorder);
   const upload = $derived(recording?.upload);
@@ -46,6 +50,12 @@
   {:else}
     <Notice {error} />
   {/if}
+{/if}
+{#if leftBroadcast && !recording}
+  {#snippet link()}
+    <div class="actions"><a class="button" href={watchPath(leftBroadcast)}>{m.upload_watch()}</a></div>
+  {/snippet}
+  {@render warning(m.live_left(), m.live_left_hint(), link)}
 {/if}
 {#if !recording && space_ms < SPACE_WARNING_MS}
   {@render warning(space_ms > 0 ? m.record_little_space({ time: formatAbout(space_ms) }) : m.record_no_space(), m.upload_quota_hint())}

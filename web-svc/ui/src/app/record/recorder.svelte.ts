@@ -9,6 +9,7 @@ import { session } from '../../api/session.svelte';
 import { readChoice, saveChoice } from '../../utilities/storage';
 import { toaster } from '../../utilities/toast.svelte';
 import { m } from '../../paraglide/messages';
+import { keepInTab } from '../../site/lti/tab-storage';
 import { destinations } from '../upload-page/collect/destinations.svelte';
 import { VideoDraft } from '../upload-page/video-draft.svelte';
 import { keepScreenOn } from '../../video/file-sender/wake-lock';
@@ -19,6 +20,8 @@ import { recordingStatus } from './recording-status.svelte';
 import { Recording } from './recording.svelte';
 
 const LIVE_CAPTIONS_KEY = 'tritontube-live-captions';
+/** Holds the id of the broadcast that a reload of this tab has ended. */
+export const LEFT_BROADCAST_KEY = 'tritontube-left-broadcast';
 
 class Recorder {
   readonly capture = new Capture((device) => this.#onLost(device));
@@ -140,7 +143,11 @@ export const recorder = new Recorder();
 addEventListener('beforeunload', (event) => {
   if (recorder.recording) event.preventDefault();
 });
-addEventListener('pagehide', () => recorder.recording?.upload.leave());
+addEventListener('pagehide', () => {
+  const { recording } = recorder;
+  recording?.upload.leave();
+  if (recording?.isBroadcast && recording.isRunning) keepInTab(LEFT_BROADCAST_KEY, recording.upload.id);
+});
 
 // Lives as long as the recorder.
 $effect.root(() => {

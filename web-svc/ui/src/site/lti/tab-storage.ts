@@ -1,4 +1,4 @@
-/** Secrets that last as long as the tab. Some browsers forbid storage in the frames of other sites. */
+/** Values that last as long as the tab. Some browsers forbid storage in the frames of other sites. */
 
 export function readInTab(key: string): string | null {
   try {
