@@ -38,11 +38,3 @@
     {m.upload_publish()}
   </button>
 {/if}
-
-<style>
-  /* The details are longer than most windows. */
-  button {
-    position: var(--sticky);
-    bottom: var(--space-2);
-  }
-</style>

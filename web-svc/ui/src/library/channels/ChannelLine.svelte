@@ -22,6 +22,10 @@
     min-width: 0;
   }
 
+  .line {
+    flex-wrap: wrap;
+  }
+
   .name {
     gap: var(--space-3);
     margin-right: var(--space-2);
@@ -44,7 +48,7 @@
 
   @media (max-width: 39.99rem) {
     .name {
-      flex: 1;
+      flex: auto;
       margin: 0;
     }
   }

@@ -34,7 +34,7 @@
 </script>
 
 {#if mark}
-  <span class={['audience', { chosen: mark.text }]} title={whoCanWatch(shared)}>
+  <span class={['audience', { chosen: mark.text, state: mark.icon === Inbox || mark.icon === Clock }]} title={whoCanWatch(shared)}>
     <Icon icon={mark.icon} />
     {#if mark.text}{mark.text}{:else}<span class="visually-hidden">{mark.label}</span>{/if}
   </span>
