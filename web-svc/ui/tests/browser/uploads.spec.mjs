@@ -65,6 +65,16 @@ test('of a heap of strange files, the videos arrive and the others say what is w
     await expect(page.locator(`li[data-video="${id}"]`)).toHaveCount(0);
     expect(await idAtStage(page, 'Party 🎬', 'received')).not.toBe(id);
   });
+
+  await test.step('German tells a cut-off video from a text', async () => {
+    await page.addInitScript(() => Object.defineProperty(navigator, 'languages', { value: ['de'] }));
+    await page.reload();
+    const cutOff = await write('Anfang.mp4', (await paddedClip(8)).subarray(0, 600));
+    await page.getByLabel('Videodateien').setInputFiles([cutOff, await write('Brief.mp4', LETTER)]);
+    await expect(row(page, 'Anfang')).toContainText('beschädigt oder unvollständig', CHECKED);
+    await expect(row(page, 'Brief')).toContainText('Das ist kein Video', CHECKED);
+    await session.picture('upload-german-faults');
+  });
 });
 
 test('people change their mind about uploads', async ({ session, write }) => {

@@ -150,7 +150,7 @@ export function explainUpload(error: unknown, file: { name: string; size_bytes: 
   if (isProxyLimit(error)) return { ...explanation, what: m.upload_proxy_limit(), why: null, todo: m.upload_proxy_limit_hint() };
   if (status === 415 || status === 422) {
     // The server's reason helps with damaged videos.
-    if (mayBeVideo(file.name)) return { ...explanation, what: m.upload_unusable() };
+    if (mayBeVideo(file.name)) return { ...explanation, what: m.upload_unusable(), why: explanation.why ?? translateFault(error) };
     const isSlides = /\.(pptx?|key|odp)$/i.test(file.name);
     return { ...explanation, what: m.upload_not_a_video(), why: null, todo: isSlides ? m.upload_slides_hint() : m.upload_not_a_video_hint() };
   }
@@ -159,4 +159,11 @@ export function explainUpload(error: unknown, file: { name: string; size_bytes: 
     return { ...explanation, what: m.upload_quota(), why, todo: m.upload_quota_hint() };
   }
   return explanation;
+}
+
+/** All faults of a file have the same code, so only the English text tells the usual ones apart. */
+function translateFault(error: unknown): string {
+  const detail = error instanceof RequestFailed ? error.message : '';
+  if (detail.includes('damaged or incomplete')) return m.upload_damaged();
+  return detail.includes('not a video') ? m.upload_not_a_video() : m.errors_video_file();
 }
