@@ -126,6 +126,7 @@ test('a fourth machine joins, dies, and is removed', async ({ installation, open
     await page.getByRole('button', { name: 'Save' }).click();
     await expect(page.getByRole('heading', { name: 'Moving videos to garage' })).toBeVisible();
     await cluster.expectAnswer([A, B, C, 'garage'], /Not now\s*Videos are moving/);
+    await expect(page.getByText('The move of videos is paused.')).toBeVisible(SETTLED);
     await cluster.picture('machines-move');
     await page.getByRole('button', { name: 'Resume' }).click();
   });

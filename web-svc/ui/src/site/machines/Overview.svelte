@@ -48,6 +48,7 @@
   {const isTrouble = $derived(summary.severity !== 'good')}
   {const isClosed = $derived(summary.code === 'site-closed')}
   {const isMoving = $derived(rebalance.phase !== 'stable')}
+  {const isPaused = $derived(findings.some(({ code }) => code === 'move-paused'))}
   {const isSingle = $derived(machines.length === 1 && machines[0]?.runs_website && machines[0].nodes.length === 1)}
   {const others = $derived(findings.filter(({ code, text }) => text !== summary.text && !SHOWN_ELSEWHERE.includes(code)))}
   <div class="page">
@@ -61,7 +62,7 @@
       <span class={['mark', summary.severity]}><Icon icon={isTrouble ? TriangleAlert : ShieldCheck} size_px={28} /></span>
       <div aria-live="polite">
         <h1>{texts.title}</h1>
-        <p>{texts.advice}</p>
+        <p>{summary.code === 'repairing' && isPaused ? `${m.machines_paused()}.` : texts.advice}</p>
         <VideoNames videos={summary.values.videos} />
         <!-- The verdict covers only the storage nodes. Without a member of etcd, it would promise too much. -->
         {#if survival && !isClosed && !findings.some(({ code }) => code === survival.code || code === 'etcd-member-missing')}

@@ -5,7 +5,6 @@
   import Icon from '../../../components/Icon.svelte';
   import Notice from '../../../components/feedback/Notice.svelte';
   import { Attempt } from '../../../api/attempt.svelte';
-  import { parseUrl } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
   import { addressOf, type Health } from '../health.svelte';
   import { addNode, explainRefusal, nodeUrl, planAddition, type Plan } from './machine-changes';
@@ -26,7 +25,8 @@
   let planned: { url: string; plan: Plan } | null = $state.raw(null);
 
   const url = $derived(nodeUrl(address));
-  const name = $derived(parseUrl(url)?.hostname ?? address);
+  /** The name of its machine is unknown until it has joined. The list then shows this address, too. */
+  const name = $derived(addressOf(url));
   /** A plan counts only for the address for which it was made. */
   const plan = $derived.by(() => (planned?.url === url ? planned.plan : null));
   const isLocal = $derived(
@@ -75,7 +75,7 @@
       <input class="input" bind:value={address} placeholder="10.0.0.14:8090" required autocapitalize="none" spellcheck="false" data-focus />
     </label>
   </form>
-  {#if plan}<PlanPreview {plan} {current} newName={name} />{/if}
+  {#if plan}<PlanPreview {plan} {current} newUrl={url} />{/if}
   {#if attempt.error}<Notice error={attempt.error} />{/if}
   {#snippet footer()}
     <button class="button quiet" type="button" onclick={() => (open = false)}>{m.machines_later()}</button>

@@ -2,8 +2,9 @@
   import { TriangleAlert } from 'lucide';
   import Icon from '../../../components/Icon.svelte';
   import { formatBytes, formatList, regionalLocale } from '../../../utilities/format';
+  import { parseUrl } from '../../../utilities/routing/route';
   import { m } from '../../../paraglide/messages';
-  import type { Health } from '../health.svelte';
+  import { addressOf, type Health } from '../health.svelte';
   import VideoNames from '../VideoNames.svelte';
   import type { Plan } from './machine-changes';
   import { planRows, type PlanRow } from './plan-rows';
@@ -11,17 +12,19 @@
   interface Props {
     plan: Plan;
     current: Health;
-    /** The name for a node that is not a part of the cluster yet. */
-    newName?: string;
+    /** A node that is not a part of the cluster yet. */
+    newUrl?: string;
   }
-  const { plan, current, newName = '' }: Props = $props();
+  const { plan, current, newUrl = '' }: Props = $props();
 
   const PARTITIONS = 1024;
 
-  const rows = $derived(planRows(plan, current.machines, newName));
+  const rows = $derived(planRows(plan, current.machines, addressOf(newUrl)));
   const most = $derived(Math.max(1, ...rows.flatMap(({ before, after }) => [before, after])));
   const crowded = $derived(rows.filter(({ fits }) => !fits).map(({ name }) => name));
-  const same = $derived(current.machines.find(({ nodes }) => nodes.some(({ url }) => new URL(url).hostname === newName)));
+  const same = $derived(
+    current.machines.find(({ nodes }) => nodes.some(({ url }) => new URL(url).hostname === parseUrl(newUrl)?.hostname)),
+  );
   const { replicas_before: before, replicas_after: after } = $derived(plan);
 
   /** Partitions have about the same size. */
