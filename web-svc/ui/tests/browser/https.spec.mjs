@@ -2,13 +2,14 @@
 
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
+import { createReadStream } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { button, excuseRequests, fillSignIn } from './support/everyday-steps.mjs';
 import { test as base, expect } from './support/fixtures.mjs';
-import { ENCODING_MS } from './support/installation.mjs';
+import { ENCODING_MS, prepared } from './support/installation.mjs';
 import { freePort, readSetupToken } from './support/public-site.mjs';
 import { ALLOW_DEVICES, FAKE_DEVICES, preview, recordUntil, shrinkDevices, start } from './support/recording-steps.mjs';
 import { ADMIN } from './support/session.mjs';
@@ -79,6 +80,24 @@ test('people sign in, record and watch under the name of the site, and can compa
     await session.picture('trust');
     await session.audit('trust');
   });
+});
+
+test('another site shows a video in a frame, both over HTTPS', async ({ installation, request, site: { session, cookie } }) => {
+  const { page } = session;
+  const multipart = { visibility: 'public', file: createReadStream(prepared('short.mp4')) };
+  const uploaded = await request.post(`${installation.url}/api/v1/videos`, { multipart, headers: { cookie } });
+  const { id } = await uploaded.json();
+  const blog = 'https://blog.test';
+  const body = `<!doctype html><title>Blog</title><iframe src="${session.base}/embed/${id}" width="480" height="270"></iframe>`;
+  // Otherwise, Chromium takes the blog for a public site, which must not reach this machine.
+  await session.context.grantPermissions(['local-network-access']);
+  await page.route(`${blog}/**`, (route) => route.fulfill({ contentType: 'text/html', body }));
+  await page.goto(blog);
+  const frame = page.frameLocator('iframe');
+  await frame.locator('.big-play').click({ timeout: ENCODING_MS });
+  await expect.poll(() => frame.locator('video').evaluate((media) => media.currentTime)).toBeGreaterThan(0.5);
+  await expect(frame.locator('video')).toHaveJSProperty('muted', false);
+  excuseRequests(session, blog);
 });
 
 test('a thief of the key cannot sign for another site', async ({ installation, request, site: { session, cookie } }) => {

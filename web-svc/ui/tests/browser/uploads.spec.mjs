@@ -150,6 +150,32 @@ test('after a reload, the page lists the upload and sends only the missing bytes
   });
 });
 
+test('an upload continues by itself after the network was cut in the middle of a request', async ({ session, write }) => {
+  const { page } = session;
+  const content = await paddedClip(100_000);
+  const half_bytes = Math.ceil(content.length / 2);
+  const offsets = [];
+  let isCut = false;
+  // The server gets half of the file, and the browser no answer.
+  await page.route(UPLOAD_ADDRESS, async (route) => {
+    if (isCut) return route.abort('connectionreset');
+    if (route.request().method() !== 'PATCH') return route.continue();
+    offsets.push(Number(route.request().headers()['upload-offset']));
+    if (offsets.length > 1) return route.continue();
+    await route.fetch({ postData: content.subarray(0, half_bytes) });
+    isCut = true;
+    await route.abort('connectionreset');
+  });
+  await session.visit('/upload');
+  await choose(page, await write('Tunnel.mp4', content));
+  await expect(row(page, 'Tunnel')).toContainText('No connection. Continues by itself');
+  isCut = false;
+  const id = await idAtStage(page, 'Tunnel', 'received');
+  expect(offsets).toEqual([0, half_bytes]);
+  const download = await fetch(`${session.base}/api/v1/videos/${id}/download`);
+  expect(content.equals(new Uint8Array(await download.arrayBuffer())), 'the original is the file').toBe(true);
+});
+
 test('files can be dropped on every page', async ({ session }) => {
   const { page } = session;
   const id = await createUpload(session, LETTER.length);
