@@ -131,6 +131,16 @@ test('a fourth machine joins, dies, and is removed', async ({ installation, open
     await page.getByRole('button', { name: 'Resume' }).click();
   });
 
+  await test.step('a running machine whose forced removal is staged is not called silent', async () => {
+    await cluster.expectAnswer([A, B, C, 'garage'], YES);
+    const node = (await cluster.nodes()).find(({ url }) => url.includes(A));
+    await session.send('DELETE', `/admin/nodes/${node.id}?force=true`);
+    await expect(page.getByText(`${A} answers, but is marked as down`)).toBeVisible();
+    await expect(page.getByText(/does not answer|No answer/)).toHaveCount(0);
+    await cluster.picture('machines-marked');
+    await page.getByRole('button', { name: 'Discard them' }).click();
+  });
+
   await test.step('one of four machines may be off; the page, the banner and doctor then say the same', async () => {
     await cluster.expectAnswer([A, B, C, 'garage'], YES);
     await cluster.picture('machines');

@@ -71,7 +71,7 @@
         <div class="safe">
           <span class="question">{m.machines_question()}</span>
           <span class={['badge', switch_off.answer === 'yes' ? 'good' : 'warning']}><Icon icon={answer.icon} small />{answer.label()}</span>
-          <span class="muted reason">{describeReason(switch_off)}</span>
+          <span class="muted reason">{describeReason(switch_off, machine.name)}</span>
         </div>
         <div class="more"><Menu label={m.machines_more({ name })} entries={entries(machine)}><Icon icon={Ellipsis} /></Menu></div>
         {#if machine.nodes.length > 1}

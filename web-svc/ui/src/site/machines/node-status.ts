@@ -2,7 +2,7 @@
 
 import { m } from '../../paraglide/messages';
 import { addressOf, type Machine, type StorageNode } from './health.svelte';
-import { formatMoment } from './verdict-texts';
+import { answers, formatMoment } from './verdict-texts';
 
 export function machineStatus({ name, nodes }: Machine, isMoving: boolean): string {
   const [node] = nodes;
@@ -17,6 +17,7 @@ export function nodeStatus(node: StorageNode, neighbours: StorageNode[], isMovin
   if (node.outdated) return m.machines_node_outdated();
   if (node.found_instead) return m.machines_node_other_disk();
   if (node.health === 'down') {
+    if (answers(node)) return m.machines_node_marked();
     return node.health_since ? m.machines_silent_since({ time: formatMoment(node.health_since) }) : m.machines_silent();
   }
   if (isMoving && node.state === 'draining') return m.machines_leaving();

@@ -3,7 +3,7 @@
 import { readsServerTexts } from '../../api/problem';
 import { daysBetween, formatBytes, formatList, regionalLocale } from '../../utilities/format';
 import { m } from '../../paraglide/messages';
-import { addressOf, type Finding, type Machine } from './health.svelte';
+import { addressOf, health, type Finding, type Machine, type StorageNode } from './health.svelte';
 
 interface Inputs {
   names: string;
@@ -155,7 +155,8 @@ export function describeSurvival(survival: Finding): string {
 }
 
 /** The reason why it is safe to switch off a machine, or why it is not. */
-export function describeReason({ code, values, text }: Machine['switch_off']): string {
+export function describeReason({ code, values, text }: Machine['switch_off'], name?: string): string {
+  if (code === 'not-answering' && isOnlyMarkedDown(name)) return `${m.machines_node_marked()}.`;
   const reason = REASONS[code]?.();
   if (!reason) return text;
   return values.machines?.length ? `${reason} ${m.machines_off_first({ names: formatList(values.machines) })}` : reason;
@@ -168,7 +169,18 @@ export function formatMoment(rfc3339: string): string {
   return new Intl.DateTimeFormat(regionalLocale(), { dateStyle, timeStyle: 'short' }).format(time);
 }
 
+/** After a forced removal, even a staged one, the server counts a node as down although it answers. */
+export function answers(node: StorageNode): boolean {
+  return node.health !== 'down' || (node.state === 'down' && !node.health_since);
+}
+
+function isOnlyMarkedDown(name: string | undefined): boolean {
+  const nodes = health.current?.machines.find((machine) => machine.name === name)?.nodes ?? [];
+  return nodes.some((node) => node.health === 'down') && nodes.every(answers);
+}
+
 function textsOf(code: string, values: Finding['values']): [Text, Text] | undefined {
+  if (code === 'machine-away' && values.machines?.every(isOnlyMarkedDown)) return [m.machines_marked, m.machines_marked_hint];
   const texts = FINDINGS[code];
   if (texts && values.missing_bytes && MENDED_BY_SPREAD.includes(code)) return [texts[0], m.machines_spread_no_room_hint];
   return values.nodes?.length ? (DISK_FINDINGS[code] ?? texts) : texts;
