@@ -144,8 +144,8 @@ impl Round {
     /// A reminder has a mail of its own.
     fn kinds(self) -> Vec<NoticeKind> {
         use NoticeKind::{
-            AccountRequest, Assignment, AssignmentDue, Broadcast, Deletion, Due, Failed, Feedback, HandIn, Lost, NewVideo,
-            Question, Reply, Report, Shared, Takedown, Warning,
+            AccountRequest, Assignment, AssignmentDue, Broadcast, Deletion, Due, Failed, Feedback, HandIn, Lost,
+            NewVideo, Question, Reply, Report, Shared, Takedown, Warning,
         };
         match self {
             Self::Urgent => {
