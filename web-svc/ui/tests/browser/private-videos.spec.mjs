@@ -58,14 +58,15 @@ test('a private video plays for its owner, who has to sign in again after the se
     await expectPlayback(page);
   });
 
-  await test.step('the page reloads when it notices that nobody is signed in', async () => {
+  await test.step('the page asks her to sign in when a request is refused', async () => {
     // The session ends only now, so that no request in the background notices it before the click.
     const endFirst = (route) => endSession(owner).then(() => route.continue());
     await page.route('**/api/v1/history*', endFirst, { times: 1 });
     const reloaded = page.waitForEvent('load');
     await page.getByRole('navigation').getByRole('link', { name: 'History' }).click();
     await reloaded;
-    await expect(heading(page, 'Sign in to open this page')).toBeVisible();
+    await expect(heading(page, 'Sign in')).toBeVisible();
+    await expect(page).toHaveURL(/next=.*history/);
   });
 
   await test.step('a visitor does not find the video, and can sign in on its page', async () => {

@@ -13,7 +13,10 @@ async function pick(page, title, entry) {
   await page.getByRole('menuitem', { name: entry }).click();
 }
 
-test('actions on a video that a second tab has changed are refused, and the page shows the change', async ({ installation, openSession }) => {
+test('actions on a video that a second tab has changed are refused, and the page shows the change', async ({
+  installation,
+  openSession,
+}) => {
   const [id] = await installation.withAccounts(ADMIN).startWithShortVideos([{ title: 'Draft', visibility: 'private', owner: ADMIN.name }]);
   const session = await openSession({ as: ADMIN });
   const { page } = session;
@@ -36,7 +39,7 @@ test('actions on a video that a second tab has changed are refused, and the page
     await dialog.getByRole('button', { name: /Change$/ }).click();
     await elsewhere({ title: 'Staff only', visibility: 'internal' });
     await dialog.getByRole('radio', { name: /^Everyone(?! with)/ }).click();
-    await expect(dialog.getByText(OUTDATED)).toBeVisible();
+    await expect(dialog.getByText(OUTDATED).first()).toBeVisible();
     expect((await stored()).visibility).toBe('internal');
     await session.picture('outdated-share');
     await button(dialog, 'Done').click();
@@ -68,6 +71,46 @@ test('actions on a video that a second tab has changed are refused, and the page
     await expect(page.locator('[data-video]')).toHaveCount(0);
     expect((await stored()).title).toBe('Theirs');
   });
+});
+
+test('an embed code follows its link, a draft is published from its row, and one Save stores all settings', async ({
+  installation,
+  openSession,
+}) => {
+  await installation.withAccounts(ADMIN).startWeb();
+  const session = await openSession({ as: ADMIN });
+  const { page } = session;
+  const dialog = page.getByRole('dialog');
+  await session.visit('/upload');
+  await page.getByRole('switch', { name: /^Let me prepare/ }).check();
+  await page.getByLabel('Video files').setInputFiles(prepared('short.mp4'));
+  await expect(button(page, 'Publish')).toBeVisible();
+  const [{ id }] = (await session.send('GET', '/videos?mine=true&all=true')).items;
+  await session.visit('/studio');
+  await pick(page, 'short', 'Publish');
+  await expect.poll(async () => (await session.send('GET', `/videos/${id}`)).audience.withheld).toBeNull();
+
+  const openCode = async () => {
+    await pick(page, 'short', 'Share');
+    await dialog.getByRole('tab', { name: 'Website' }).click();
+  };
+  await openCode();
+  await button(dialog, 'Create the code').click();
+  const code = await dialog.locator('textarea').inputValue();
+  await button(dialog, 'Done').click();
+  await openCode();
+  await expect(dialog.locator('textarea')).toHaveValue(code);
+  await dialog.getByRole('tab', { name: 'Guest links' }).click();
+  await dialog.getByRole('button', { name: /^End/ }).click();
+  await dialog.getByRole('tab', { name: 'Website' }).click();
+  await expect(button(dialog, 'Create the code')).toBeVisible();
+
+  await session.visit('/settings');
+  await page.getByLabel('Name', { exact: true }).fill('Repair club');
+  await page.getByLabel('Introduction').fill('We mend things');
+  await session.picture('settings-one-form');
+  await button(page, 'Save').click();
+  await expect.poll(() => session.send('GET', '/site')).toMatchObject({ name: 'Repair club', description: 'We mend things' });
 });
 
 test('the form of the upload page belongs to the last file, and keeps edits from elsewhere', async ({ installation, openSession }) => {

@@ -70,14 +70,19 @@ export function createCollection(collection: NewCollection): Promise<Collection>
 /** Fails with status 412 unless the server still has the page's copy. A form names the `tag` with which it began. */
 export function changeCollection(id: string, body: CollectionPatch, tag?: string | null): Promise<Collection> {
   const headers = (): Record<string, string> => ifMatch(tag ?? knownCollections.get(id)?.etag);
-  const send = (): Promise<Collection> => bodyOf(api.PATCH('/api/v1/collections/{id}', { params: { path: { id } }, headers: headers(), body }));
+  const send = (): Promise<Collection> =>
+    bodyOf(api.PATCH('/api/v1/collections/{id}', { params: { path: { id } }, headers: headers(), body }));
   const changed = knownCollections.change([id], send, readCollection);
   lastChange = changed.catch(() => undefined);
   return changed;
 }
 
 export async function deleteCollection({ id, etag }: Collection): Promise<void> {
-  await knownCollections.change([id], () => api.DELETE('/api/v1/collections/{id}', { params: { path: { id } }, headers: ifMatch(etag) }), readCollection);
+  await knownCollections.change(
+    [id],
+    () => api.DELETE('/api/v1/collections/{id}', { params: { path: { id } }, headers: ifMatch(etag) }),
+    readCollection,
+  );
 }
 
 export async function pinCollection(id: string, isPinned: boolean): Promise<void> {

@@ -27,7 +27,9 @@ export function getWaveform(id: string, piece: number, signal: AbortSignal): Pro
 }
 
 export function saveCuts(id: string, keep: TimeRange[], generation: number | undefined): Promise<Video> {
-  return alterVideo(id, (headers) => bodyOf(api.PUT('/api/v1/videos/{id}/cuts', { params: { path: { id }, query: { generation } }, body: { keep }, headers })));
+  return alterVideo(id, (headers) =>
+    bodyOf(api.PUT('/api/v1/videos/{id}/cuts', { params: { path: { id }, query: { generation } }, body: { keep }, headers })),
+  );
 }
 
 export function undoCuts(id: string): Promise<Video> {
@@ -43,11 +45,15 @@ export function cancelReplacement(id: string): Promise<Video> {
 }
 
 export function restoreFormerFile(id: string, file: string): Promise<Video> {
-  return alterVideo(id, (headers) => bodyOf(api.POST('/api/v1/videos/{id}/former-files/{file}/restore', { params: { path: { id, file } }, headers })));
+  return alterVideo(id, (headers) =>
+    bodyOf(api.POST('/api/v1/videos/{id}/former-files/{file}/restore', { params: { path: { id, file } }, headers })),
+  );
 }
 
 export function deleteFormerFile(id: string, file: string): Promise<Video> {
-  return alterVideo(id, (headers) => bodyOf(api.DELETE('/api/v1/videos/{id}/former-files/{file}', { params: { path: { id, file } }, headers })));
+  return alterVideo(id, (headers) =>
+    bodyOf(api.DELETE('/api/v1/videos/{id}/former-files/{file}', { params: { path: { id, file } }, headers })),
+  );
 }
 
 /** Fails with status 412 if somebody has restored the video since the trash listed it. */

@@ -1,5 +1,6 @@
 <script lang="ts">
-  import { Check,
+  import {
+    Check,
     AtSign,
     Captions,
     ChevronDown,
@@ -144,8 +145,14 @@
   function entriesOf(video: Video): MenuEntry[] {
     const others: MenuEntry[] = video.download ? [{ label: m.watch_download(), icon: Download, onSelect: () => download([video]) }] : [];
     const publish = (): Promise<void> =>
-      changes.saveWithUndo([video], () => ({ released: true }), () => ({ released: false }), m.upload_published({ count: 1 }));
-    if (video.audience?.withheld === 'draft') others.unshift({ label: m.upload_publish(), icon: Check, onSelect: () => void publish().catch(reportFailure) });
+      changes.saveWithUndo(
+        [video],
+        () => ({ released: true }),
+        () => ({ released: false }),
+        m.upload_published({ count: 1 }),
+      );
+    if (video.audience?.withheld === 'draft')
+      others.unshift({ label: m.upload_publish(), icon: Check, onSelect: () => void publish().catch(reportFailure) });
     return videoEntries(video, list, others);
   }
 

@@ -2,10 +2,8 @@
   import { Check, ListChecks, Pause, Pencil, Play, X } from 'lucide';
   import { tick, untrack } from 'svelte';
   import { getVideo, reloadVideo } from '../../api/client';
-  import { changeAllVideos } from '../../api/library/collections';
-  import { toaster } from '../../utilities/toast.svelte';
   import { whenTabReturns } from '../../api/known-records';
-  import { explain, RequestFailed } from '../../api/problem';
+  import { RequestFailed } from '../../api/problem';
   import { isPlayable } from '../../api/video';
   import Dialog from '../../components/Dialog.svelte';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
@@ -121,14 +119,6 @@
       if (item.collection !== id || !item.latest || !describeOwn(item.latest)) continue;
       item.latest = await getVideo(item.latest.id).catch(() => null);
     }
-  }
-
-  /** People often turn this on just after they have added their files. */
-  function choosePublishing(isLater: boolean): void {
-    publishLater.isOn = isLater;
-    const added = queue.items.filter(({ key }) => queue.newest && key >= queue.newest.key);
-    const videos = added.flatMap(({ id, wasThere }) => (id && !wasThere ? [{ id }] : []));
-    if (isLater) changeAllVideos(videos, { released: false }).catch((error: unknown) => toaster.show(explain(error).what));
   }
 
   function browse(item: UploadItem | null = null): void {
@@ -292,7 +282,7 @@
 
 {#snippet publishSwitch()}
   {#if !launch.token}
-    <label class="check-row publish-later"><input class="switch" type="checkbox" role="switch" bind:checked={() => publishLater.isOn, choosePublishing} />{m.upload_publish_later()}</label>
+    <label class="check-row publish-later"><input class="switch" type="checkbox" role="switch" bind:checked={publishLater.isOn} />{m.upload_publish_later()}</label>
   {/if}
 {/snippet}
 

@@ -34,7 +34,11 @@
   // svelte-ignore state_referenced_locally
   let current = $state.raw(video);
   // svelte-ignore state_referenced_locally
-  const changes = new AudienceChanges(video, async (choice) => onChange?.(await changeVideo(video.id, choice)));
+  const changes = new AudienceChanges(video, async (choice) => {
+    const saved = await changeVideo(video.id, choice);
+    // The last choice is saved after the dialog has gone.
+    onChange?.(saved);
+  });
   // svelte-ignore state_referenced_locally
   const links = new ShareLinks(linkRequests('videos', video.id), refresh);
   // svelte-ignore state_referenced_locally
@@ -74,7 +78,7 @@
   }
 </script>
 
-<Dialog title={m.sharing_title({ title: video.title || m.shell_untitled() })} footer={tab === 'people' ? foot : done} bind:open>
+<Dialog title={m.sharing_title({ title: current.title || m.shell_untitled() })} footer={tab === 'people' ? foot : done} bind:open>
   {#if video.can_manage}
     <ShareWays {changes} owner={video.owner} home={current.home} {reasons} {more} {guests} {embed} bind:tab />
   {:else if isOpen}

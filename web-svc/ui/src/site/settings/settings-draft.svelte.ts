@@ -22,7 +22,12 @@ export class SettingsDraft {
   #newLogo: { file: File | null; logo: Site['logo'] } | null = $state.raw(null);
 
   /** The values of the fields. */
-  readonly values = $derived({ ...site.current, about: this.savedAbout, ...this.#edits, ...(this.#newLogo && { logo: this.#newLogo.logo }) });
+  readonly values = $derived({
+    ...site.current,
+    about: this.savedAbout,
+    ...this.#edits,
+    ...(this.#newLogo && { logo: this.#newLogo.logo }),
+  });
 
   get name(): string {
     return this.values.name?.trim() || DEFAULTS.name;
