@@ -1,6 +1,7 @@
 <script lang="ts">
   import { ChevronDown, VideoOff } from 'lucide';
   import { onMount, untrack, type Snippet } from 'svelte';
+  import { whenTabReturns } from '../../api/known-records';
   import { isPlayable, isWaitingHandIn, loadedGenerations } from '../../api/video';
   import EmptyState from '../../components/feedback/EmptyState.svelte';
   import Icon from '../../components/Icon.svelte';
@@ -56,6 +57,7 @@
   const watched = new WatchedVideo(untrack(() => id), prepared?.video, untrack(() => collection));
   const player = new PlayerState();
   const video = $derived(watched.video);
+  $effect(() => whenTabReturns(() => void (watched.video && watched.renew())));
   const resume_s = $derived(video ? (resumeAt?.((video.duration_ms ?? 0) / 1000) ?? watched.resume_s) : 0);
   const { isSmall } = $derived(openVideo);
   const autoplay = untrack(() => Boolean(cover) || startsByItself(comment));

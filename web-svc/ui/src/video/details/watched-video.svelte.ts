@@ -2,12 +2,11 @@
 
 import { cancelUpload, deleteVideo, getVideo, isAborted, retryVideo } from '../../api/client';
 import { choosePoster, deleteCaption, getCaptionVersion, putCaption, type NewCaption, type PosterChoice } from '../../api/library/captions-and-poster';
-import { knownVideos, whenTabReturns } from '../../api/known-records';
+import { knownVideos } from '../../api/known-records';
 import { followVideo, pollVideo, type Follower } from '../../api/live';
 import { explain, RequestFailed, type Explanation } from '../../api/problem';
 import { isActive, isTranscribing, type Caption, type TextKind, type Video } from '../../api/video';
 import { session } from '../../api/session.svelte';
-import { navigation } from '../../utilities/routing/navigation.svelte';
 import { resumeAt_s } from './resume-point';
 
 /** The clock of this device may be a little ahead of the server's. */
@@ -52,11 +51,7 @@ export class WatchedVideo {
     const stopFollowing = knownVideos.follow((video) => {
       if (video.id === id && this.video && !this.#isDeleting) this.replace(video);
     });
-    // A form would lose its text if the session has ended meanwhile.
-    const stopRenewing = whenTabReturns(() => {
-      if (this.video && !navigation.beforeLeaving) void this.renew();
-    });
-    for (const stop of [stopFollowing, stopRenewing]) this.#abort.signal.addEventListener('abort', stop);
+    this.#abort.signal.addEventListener('abort', stopFollowing);
   }
 
   async load(): Promise<void> {
