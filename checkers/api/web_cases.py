@@ -170,6 +170,10 @@ def complete(operation: str, case, kwargs: dict):
     edit_cases.complete(operation, case, kwargs)
     # Only the answer with the previous page has a valid cursor.
     case.query.pop("cursor", None)
+    # Invented tags match no video. A list of another type stays, because the service must refuse it.
+    tags = case.body.get("if_match") if isinstance(case.body, dict) else None
+    if isinstance(tags, list) and len(tags) <= 1000 and all(isinstance(tag, str) for tag in tags):
+        case.body["if_match"] = None
     if "if-match" in case.headers:
         case.headers["if-match"] = "*"
         if operation in ("putCaption", "postCaption"):
